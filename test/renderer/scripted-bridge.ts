@@ -213,7 +213,14 @@ function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
       script.shares = [share, ...script.shares]
       return share
     },
-    'environment.list': async () => ({ environments: [], setSecrets: {}, secretIds: {}, file: null, error: null }),
+    'environment.list': async () => ({
+      environments: [],
+      setSecrets: {},
+      secretIds: {},
+      folder: null,
+      file: null,
+      error: null,
+    }),
     'share.revoke': async ({ ids }) => {
       script.shares = script.shares.filter((share) => share.ids.join() !== ids.join())
       return {}

@@ -19,6 +19,8 @@ export interface EnvironmentList {
   setSecrets: Record<string, string[]>
   /** For each environment, an id for the stored value of each secret. It changes with the value, and tells nothing of it. */
   secretIds: Record<string, Record<string, string>>
+  /** The path of the open project; null if there is none. */
+  folder: string | null
   /** Name of the project's file; null without a project. */
   file: string | null
   /** Why the file cannot be read. Then there are no environments. */

@@ -136,6 +136,12 @@ export function parseEnvironments(document: unknown, file: string): Environment[
   })
 }
 
+/** What is wrong with one environment. */
+export function environmentProblems(environment: unknown): Problem[] {
+  const parsed = environmentSchema.safeParse(environment, { reportInput: true })
+  return parsed.success ? [] : problemsOf(parsed.error, shape, 'environment')
+}
+
 function problemsOf({ issues }: z.ZodError, fields: object, document: string): Problem[] {
   return issues.flatMap((issue) => toProblems(issue, { '': Object.keys(fields), ...monitorKeys }, document))
 }

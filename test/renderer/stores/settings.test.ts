@@ -1,54 +1,73 @@
-import { createPinia, setActivePinia } from 'pinia'
-import { expect, test, vi } from 'vitest'
+import { createPinia, disposePinia } from 'pinia'
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { createApp } from 'vue'
 import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
 import { useSettings } from '../../../src/renderer/src/stores/settings.ts'
+import { stubStorage } from '../../support/browser-storage.ts'
 import { createScriptedBridge, emptyScript } from '../scripted-bridge.ts'
 
-test('a value that was refused is not shown as the setting', async () => {
-  const bridge = createScriptedBridge(emptyScript(0))
-  const app = createApp({}).provide(BRIDGE, bridge).use(createPinia())
-  setActivePinia(app.config.globalProperties.$pinia)
-  const store = useSettings()
+let bridge, storage
+beforeEach(() => {
+  bridge = createScriptedBridge(emptyScript(0))
+  storage = stubStorage('localStorage')
+  stubStorage('sessionStorage')
+})
+
+async function openTab() {
+  const pinia = createPinia()
+  createApp({}).provide(BRIDGE, bridge).use(pinia)
+  onTestFinished(() => disposePinia(pinia))
+  const store = useSettings(pinia)
+  await store.load()
+  return store
+}
+const stored = () => bridge.invoke('settings.get', {})
+
+test('a value that was refused is not shown as the setting, and does not stop the next change', async () => {
+  const store = await openTab()
   await store.change({ limits: { maxDurationMs: 60_000 } })
-  vi.spyOn(bridge, 'invoke').mockRejectedValue(new Error('too small'))
-  await expect(store.change({ limits: { maxDurationMs: 1 } })).rejects.toThrow('too small')
-  expect(store.settings.limits.maxDurationMs).toBe(60_000)
+  vi.spyOn(bridge, 'invoke').mockRejectedValueOnce(new Error('too small'))
+  const refused = store.change({ limits: { maxDurationMs: 1 } })
+  await Promise.all([expect(refused).rejects.toThrow('too small'), store.change({ theme: 'light' })])
+  for (const settings of [store.settings, await stored()])
+    expect(settings).toMatchObject({ theme: 'light', limits: { maxDurationMs: 60_000 } })
 })
 
 test('allowing hosts keeps the changes of another window', async () => {
-  const bridge = createScriptedBridge(emptyScript(0))
-  const app = createApp({}).provide(BRIDGE, bridge).use(createPinia())
-  setActivePinia(app.config.globalProperties.$pinia)
-  const store = useSettings()
+  const store = await openTab()
   await store.setHostAllowed('removed.example', true)
   await bridge.invoke('settings.set', { allowedHosts: ['a.example'] })
   await Promise.all([store.setHostAllowed('b.example', true), store.setHostAllowed('c.example', true)])
-  expect(store.settings.allowedHosts).toEqual(['a.example', 'b.example', 'c.example'])
+  expect((await stored()).allowedHosts).toEqual(['a.example', 'b.example', 'c.example'])
 })
 
-test('the answer to one change does not take back the next', async () => {
-  const bridge = createScriptedBridge(emptyScript(0))
-  const app = createApp({}).provide(BRIDGE, bridge).use(createPinia())
-  setActivePinia(app.config.globalProperties.$pinia)
-  const store = useSettings()
-  vi.spyOn(bridge, 'invoke')
-    .mockResolvedValueOnce({ ...store.settings, theme: 'light' })
-    .mockReturnValueOnce(new Promise(() => {}))
-  await Promise.race([store.change({ theme: 'light' }), store.change({ language: 'zh-CN' })])
-  expect([store.theme, store.language]).toEqual(['light', 'zh-CN'])
+test('a change of another window is shown at once, and a typed text stays', async () => {
+  const [store, other] = [await openTab(), await openTab()]
+  onTestFinished(store.listen())
+  store.type('limits.maxRate', '7')
+  await other.change({ limits: { maxRate: 45 } })
+  bridge.send('settings:changed', {})
+  await vi.waitFor(() => expect(store.settings.limits.maxRate).toBe(45))
+  expect(store.typed).toEqual({ 'limits.maxRate': '7' })
 })
 
-test('settings that were read before a change do not take it back', async () => {
-  const bridge = createScriptedBridge(emptyScript(0))
-  const app = createApp({}).provide(BRIDGE, bridge).use(createPinia())
-  setActivePinia(app.config.globalProperties.$pinia)
-  const store = useSettings()
-  const [old, late] = [store.saved, Promise.withResolvers<never>()]
-  vi.spyOn(bridge, 'invoke').mockReturnValueOnce(late.promise)
-  const loading = store.load()
-  await store.change({ language: 'zh-CN' })
-  late.resolve(old as never)
-  await loading
-  expect(store.language).toBe('zh-CN')
+test('a typed text survives a reload without coming into force, unless it has a password', async () => {
+  const store = await openTab()
+  store.type('limits.maxRate', '1')
+  store.type('cluster.address', 'redis://ada:hunter2@redis.test')
+  await store.change({ theme: 'light' })
+  expect([...storage.values()].join()).not.toContain('hunter2')
+  expect([(await openTab()).typed, (await stored()).limits.maxRate]).toEqual([{ 'limits.maxRate': '1' }, null])
+})
+
+test('Undo takes back a saved value with its typing, and never the settings that were loaded', async () => {
+  await bridge.invoke('settings.set', { limits: { maxRate: 10 } })
+  const store = await openTab()
+  store.type('limits.maxRate', '45')
+  await store.change({ limits: { maxRate: 45 } })
+  store.type('limits.maxRate', undefined)
+  await store.undo()
+  expect([(await stored()).limits.maxRate, store.typed, store.canUndo]).toEqual([10, {}, false])
+  await store.redo()
+  expect((await stored()).limits.maxRate).toBe(45)
 })

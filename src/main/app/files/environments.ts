@@ -26,8 +26,8 @@ interface Parts extends Pick<ApiParts, 'settings' | 'secrets'> {
 }
 
 export const ENVIRONMENTS_SETTING = 'environments'
-/** How many replaced and removed values are remembered. */
-const MAX_DISPLACED = 1000
+/** How many values are remembered. */
+const MAX_REMEMBERED = 1000
 /** Users of a console can name any secret, so they reach only those variables of the process that are meant for them. */
 const VARIABLE_PREFIX = 'STAMPEDE_VAR_'
 
@@ -35,8 +35,8 @@ const VARIABLE_PREFIX = 'STAMPEDE_VAR_'
 export class Environments implements EnvironmentStore {
   readonly #parts: Parts
   readonly #changes = new SerialQueue()
-  /** Values that were replaced or removed, for Undo. They are only in memory, so that they leave the disk at once. */
-  #displaced: (KeptValue & { folder: string | null; environment: string })[] = []
+  /** The values that were seen, for Undo. They are only in memory, so that a replaced one leaves the disk at once. */
+  #remembered: (KeptValue & { folder: string | null; environment: string })[] = []
 
   constructor(parts: Parts) {
     this.#parts = parts
@@ -48,13 +48,15 @@ export class Environments implements EnvironmentStore {
   }
 
   list(): Promise<EnvironmentList> {
-    const file = this.#parts.folder() === null ? null : ENVIRONMENTS_FILE
-    const list: EnvironmentList = { environments: [], setSecrets: {}, secretIds: {}, file, error: null }
+    const folder = this.#parts.folder()
+    const file = folder === null ? null : ENVIRONMENTS_FILE
+    const list: EnvironmentList = { environments: [], setSecrets: {}, secretIds: {}, folder, file, error: null }
     return this.#changes.run(async () => {
       try {
         const { environments, secrets, values } = await this.#readWithSecrets()
         // If this fails, the values are still found, and the next change reports the cause.
         await secrets.write(environments, values).catch(() => undefined)
+        for (const [name, own] of values) this.#remember(folder, name, name, [...own.values()])
         for (const one of environments) {
           list.setSecrets[one.name] = Object.keys(secretValuesOf(one, values.get(one.name)))
           list.secretIds[one.name] = idsOf(one, values.get(one.name))
@@ -94,7 +96,7 @@ export class Environments implements EnvironmentStore {
         throw new AppError('conflict', msg('environment.nameTaken', { name }))
       const known = [
         ...values.values().flatMap((one) => one.values()),
-        ...this.#displaced.filter((one) => one.folder === folder),
+        ...this.#remembered.filter((one) => one.folder === folder),
       ]
       const after = valuesAfter(
         { ...change, environment, secretValues: { ...change.secretValues, ...moved } },
@@ -105,7 +107,7 @@ export class Environments implements EnvironmentStore {
       // A value that is taken out of the file is stored first, so that a crash cannot lose it.
       if (Object.keys(moved).length > 0) await secrets.set(name, new Map([...after, ...before]))
       await write(all)
-      this.#displace(folder, former?.name ?? name, name, [...before.values()])
+      this.#remember(folder, former?.name ?? name, name, [...before.values()])
       await secrets.set(name, after)
       if (former !== undefined && former.name !== name) {
         await secrets.set(former.name, new Map())
@@ -122,7 +124,7 @@ export class Environments implements EnvironmentStore {
       await write(others)
       await secrets.write(others, values.set(name, new Map()))
       await secrets.set(name, new Map())
-      this.#displaced = this.#displaced.filter((one) => one.folder !== folder || one.environment !== name)
+      this.#remembered = this.#remembered.filter((one) => one.folder !== folder || one.environment !== name)
     })
   }
 
@@ -178,12 +180,12 @@ export class Environments implements EnvironmentStore {
     return { ...source, folder, secrets, values: await secrets.read(source.environments) }
   }
 
-  /** Remembers the values that an environment had before it was saved, perhaps under another name. */
-  #displace(folder: string | null, from: string, environment: string, values: readonly KeptValue[]): void {
-    const earlier = this.#displaced
+  /** @param from the former name of the environment. */
+  #remember(folder: string | null, from: string, environment: string, values: readonly KeptValue[]): void {
+    const earlier = this.#remembered
       .filter((one) => !values.some(({ id }) => id === one.id))
       .map((one) => (one.folder === folder && one.environment === from ? { ...one, environment } : one))
-    this.#displaced = [...earlier, ...values.map((one) => ({ ...one, folder, environment }))].slice(-MAX_DISPLACED)
+    this.#remembered = [...earlier, ...values.map((one) => ({ ...one, folder, environment }))].slice(-MAX_REMEMBERED)
   }
 }
 

@@ -4,8 +4,8 @@ import { useCommands } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Undo } from './draft/use-undo.ts'
 
-/** Undo and redo of the edits of a task. Inside a text field, the keys belong to that field. */
-const props = defineProps<{ history: Undo }>()
+/** Undo and redo of the edits of a document. Inside a text field, the keys belong to that field. */
+const props = defineProps<{ history: Pick<Undo, 'canUndo' | 'canRedo' | 'undo' | 'redo'> }>()
 const { t } = useText()
 const { canUndo, canRedo, undo, redo } = props.history
 

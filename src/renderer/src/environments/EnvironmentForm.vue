@@ -1,92 +1,69 @@
 <script setup lang="ts">
-import { computed, nextTick, ref, shallowRef, watch } from 'vue'
-import type { Environment } from '../../../shared/environments/environment.ts'
-import type { AppError } from '../../../shared/errors.ts'
-import { SerialQueue } from '../../../shared/serial-queue.ts'
+import { computed, reactive, ref } from 'vue'
 import CommandButton from '../components/CommandButton.vue'
+import DocumentBanner from '../components/DocumentBanner.vue'
 import FieldFrame from '../components/FieldFrame.vue'
 import { createFieldProblems, provideFieldProblems } from '../editor/fields/field-problems.ts'
 import MonitorList from '../editor/monitors/MonitorList.vue'
 import type { TestContext } from '../editor/monitors/use-monitor-test.ts'
+import UndoButtons from '../editor/UndoButtons.vue'
 import { useText } from '../locales/use-text.ts'
-import { asAppError } from '../stores/bridge.ts'
+import { editInForm } from '../stores/documents/form.ts'
 import { useEnvironments } from '../stores/environments.ts'
-import { changeOf, formOf, repeatedName } from './environment-form.ts'
+import type { EditedEnvironment } from './edited-environments.ts'
+import { formOf, problemsOf, repeatedNames } from './environment-form.ts'
 import EnvironmentRows from './EnvironmentRows.vue'
 
-/** Edits the environment with this name, or a new one if the name is empty. */
-const name = defineModel<string>({ required: true })
+/** Edits one environment. Another one needs another instance. */
+const props = defineProps<{ environment: EditedEnvironment }>()
 defineEmits<{ remove: [] }>()
+const { edited, source } = props.environment
 const store = useEnvironments()
 const { t, messageText } = useText()
-const stored = computed(() => store.all.find((one) => one.name === name.value))
-/** The version that the user is changing. */
-const base = shallowRef<Environment | undefined>(stored.value)
-const unchanged = (): ReturnType<typeof formOf> => formOf(base.value ?? { name: '' })
-const form = ref(unchanged())
-const error = shallowRef<AppError | null>(null)
-const isEdited = computed(() => JSON.stringify(form.value) !== JSON.stringify(unchanged()))
-const isOutdated = computed(() => JSON.stringify(base.value) !== JSON.stringify(stored.value))
-const repeated = computed(() => repeatedName(form.value))
 const USES = { uses: '{{vars.name}}, {{env.name}}, __ENV.name' }
-
-function reset(): void {
-  base.value = stored.value
-  form.value = unchanged()
-  error.value = null
-}
-watch(name, (next) => next === base.value?.name || reset())
-watch(stored, () => isEdited.value || reset())
-
-const saves = new SerialQueue()
-
-/**
- * Resolves with whether the form is saved. It waits for an earlier save, which it would otherwise conflict with.
- * @param overwrites also replaces a version that was changed elsewhere.
- */
-function saveEdits(overwrites = false): Promise<boolean> {
-  return saves.run(async () => !isEdited.value || send(overwrites ? stored.value : base.value))
+const form = reactive(formOf({ name: '' }))
+editInForm(form, () => edited)
+const history = {
+  canUndo: computed(() => edited.steps.past.length > 0),
+  canRedo: computed(() => edited.steps.future.length > 0),
+  undo: () => void edited.undo(),
+  redo: () => void edited.redo(),
 }
 
-async function send(replaces: Environment | undefined): Promise<boolean> {
-  if (repeated.value !== undefined) return false
-  const change = changeOf(form.value, isOutdated.value && stored.value === undefined ? undefined : replaces)
-  const sent = JSON.stringify(form.value)
-  try {
-    await store.save(change)
-  } catch (thrown) {
-    error.value = asAppError(thrown)
-    await store.load().catch(() => undefined) // The first error is the one to show.
-    return false
-  }
-  base.value = store.all.find((one) => one.name === change.environment.name)
-  name.value = change.environment.name
-  error.value = null
-  // What the user has typed in the meantime stays.
-  if (JSON.stringify(form.value) === sent) form.value = unchanged()
-  await nextTick() // The parent passes the new name.
-  return true
-}
-const problemAt = (field: string): string =>
-  messageText(error.value?.problems.find(({ path }) => path.startsWith(`environment.${field}`)))
-defineExpose({ isEdited, saveEdits })
-
-const fields = createFieldProblems(
-  computed(() => error.value?.problems ?? []),
-  ref([]),
-  (path) => `environment.${path}`,
-)
+/** Most problems are shown only after an attempt to save, which a draft has behind it. */
+const showsAll = ref(edited.isEdited)
+const problems = computed(() => {
+  if (!edited.isEdited) return []
+  const refused = (edited.error?.problems ?? []).map((one) => ({
+    ...one,
+    path: one.path.replace(/^environment\./, ''),
+  }))
+  return [...(showsAll.value ? problemsOf : repeatedNames)(edited.value, source.otherNames), ...refused]
+})
+const fields = createFieldProblems(problems, ref([]), (path) => path)
 fields.showAll.value = true
 provideFieldProblems(fields)
+const problemAt = (path: string): string => messageText(fields.problemAt(path))
+const givenSecrets = computed(() =>
+  (store.list.setSecrets[source.name] ?? []).filter((name) => !store.list.secretIds[source.name]?.[name]),
+)
+
+/** Resolves with whether it is saved. The document keeps the error. */
+async function save(): Promise<boolean> {
+  const isSaved = await edited.save().catch(() => false)
+  showsAll.value = !isSaved
+  return isSaved
+}
 
 /** Secrets can only be used once they are stored. */
 async function testContext(): Promise<TestContext | null> {
-  return (await saveEdits()) ? { environment: name.value } : null
+  return (await save()) ? { environment: source.name } : null
 }
 </script>
 
 <template>
-  <form class="card" :aria-label="t('environments.one')" @submit.prevent="saveEdits(true)">
+  <form class="card" :aria-label="t('environments.one')" @submit.prevent="save">
+    <DocumentBanner :edited="edited" :name="source.name" />
     <div class="top">
       <FieldFrame :label="t('environments.name')" :problem="problemAt('name')">
         <input
@@ -116,6 +93,7 @@ async function testContext(): Promise<TestContext | null> {
       :name-label="t('environments.from')"
       :value-label="t('environments.to')"
       :problem="problemAt('servers')"
+      :problem-of-row="(i) => problemAt(`rows.servers.${i}`)"
     />
     <EnvironmentRows
       v-model="form.variables"
@@ -124,6 +102,7 @@ async function testContext(): Promise<TestContext | null> {
       :name-label="t('environments.name')"
       :value-label="t('editor.value')"
       :problem="problemAt('variables')"
+      :problem-of-row="(i) => problemAt(`rows.variables.${i}`)"
     />
     <EnvironmentRows
       v-model="form.secrets"
@@ -132,38 +111,39 @@ async function testContext(): Promise<TestContext | null> {
       :name-label="t('environments.name')"
       :value-label="t('editor.value')"
       :problem="problemAt('secrets')"
-      :set-secrets="store.list.setSecrets[name] ?? []"
+      :problem-of-row="(i) => problemAt(`rows.secrets.${i}`)"
+      :given-secrets="givenSecrets"
     />
     <div class="monitors" role="group" :aria-label="t('editor.monitors')">
       <p><b>{{ t('editor.monitors') }}</b> <span class="dim">{{ t('monitorForm.environmentNote') }}</span></p>
       <MonitorList
         :monitors="form.monitors"
-        :test-label="t(isEdited ? 'monitorForm.saveAndTest' : 'monitorForm.test')"
+        :test-label="t(edited.isEdited ? 'monitorForm.saveAndTest' : 'monitorForm.test')"
         :context-of="testContext"
       />
     </div>
-    <p v-if="repeated" class="bad" role="alert">{{ t('environments.repeated', { name: repeated }) }}</p>
-    <p v-else-if="isOutdated && !store.list.error" class="warn" role="alert">{{ t('environments.outdated') }}</p>
-    <p v-else-if="error && !problemAt('')" class="bad" role="alert">{{ messageText(error) }}</p>
+    <p v-if="edited.error?.problems.length === 0" class="bad" role="alert">{{ messageText(edited.error) }}</p>
     <div class="actions">
       <CommandButton
         type="submit"
         kind="go"
-        :disabled="!isEdited"
+        :disabled="!edited.isEdited"
         data-testid="environment-save"
         :subject="t('environments.one')"
         :label="t('environments.save')"
       />
       <CommandButton
-        v-if="isEdited"
+        v-if="edited.isEdited"
         :subject="t('environments.one')"
         :label="t('environments.discard')"
-        @click="reset"
+        @click="edited.discard()"
       />
-      <span v-else-if="stored" class="dim" role="status">{{ t('environments.saved') }}</span>
+      <span v-if="edited.state !== 'new'" class="dim" role="status">
+        {{ t(edited.state === 'saved' ? 'environments.saved' : 'environments.notSaved') }}
+      </span>
+      <UndoButtons class="last" :history="history" />
       <CommandButton
-        v-if="stored"
-        class="last"
+        v-if="store.all.some(({ name }) => name === source.name)"
         :subject="t('environments.one')"
         :label="t('environments.delete')"
         @click="$emit('remove')"
@@ -194,6 +174,7 @@ b {
 }
 .actions {
   display: flex;
+  flex-wrap: wrap;
   align-items: center;
   gap: 8px;
 }

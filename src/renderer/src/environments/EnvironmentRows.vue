@@ -4,25 +4,30 @@ import IconButton from '../components/IconButton.vue'
 import { useText } from '../locales/use-text.ts'
 import type { Row } from './environment-form.ts'
 
-/** One list of an environment, which ends with an empty row. `setSecrets`: it lists secrets, and these have a value. */
+/** One list of an environment, which ends with an empty row. `givenSecrets`: it lists secrets, and the process has values for these. */
 const props = defineProps<{
   title: string
   note: string
   nameLabel: string
   valueLabel: string
   problem: string
-  setSecrets?: readonly string[]
+  problemOfRow: (index: number) => string
+  givenSecrets?: readonly string[]
 }>()
 const rows = defineModel<Row[]>({ required: true })
 const { t } = useText()
-const shown = computed(() => [...rows.value, { name: '', value: '' }])
+const shown = computed<Row[]>(() => [...rows.value, { name: '', value: '' }])
 
-function type(index: number, field: keyof Row, { target }: Event): void {
-  rows.value = rows.value.toSpliced(index, 1, { ...shown.value[index]!, [field]: (target as HTMLInputElement).value })
+function type(index: number, field: 'name' | 'value', { target }: Event): void {
+  const row = { ...shown.value[index]!, [field]: (target as HTMLInputElement).value }
+  if (field === 'value') delete row.isLost
+  rows.value = rows.value.toSpliced(index, 1, row)
 }
-function placeholderOf({ name }: Row): string {
-  if (props.setSecrets === undefined || name === '') return props.valueLabel
-  return t(props.setSecrets.includes(name) ? 'environments.secretSet' : 'environments.secretUnset')
+function placeholderOf({ name, id }: Row): string {
+  if (props.givenSecrets === undefined || name === '') return props.valueLabel
+  return t(
+    id !== undefined || props.givenSecrets.includes(name) ? 'environments.secretSet' : 'environments.secretUnset',
+  )
 }
 </script>
 
@@ -38,14 +43,15 @@ function placeholderOf({ name }: Row): string {
         autocomplete="off"
         :placeholder="nameLabel"
         :aria-label="`${nameLabel} ${i + 1}`"
+        :aria-invalid="problemOfRow(i) !== ''"
         @input="type(i, 'name', $event)"
       />
       <input
         :value="row.value"
         class="text-box mono"
-        :type="setSecrets ? 'password' : 'text'"
+        :type="givenSecrets ? 'password' : 'text'"
         spellcheck="false"
-        :autocomplete="setSecrets ? 'new-password' : 'off'"
+        :autocomplete="givenSecrets ? 'new-password' : 'off'"
         :placeholder="placeholderOf(row)"
         :aria-label="`${valueLabel} ${i + 1}`"
         @input="type(i, 'value', $event)"
@@ -56,6 +62,8 @@ function placeholderOf({ name }: Row): string {
         :label="`${t('editor.remove')} ${row.name}`"
         @click="rows = rows.toSpliced(i, 1)"
       />
+      <p v-if="problemOfRow(i)" class="bad" role="alert">{{ problemOfRow(i) }}</p>
+      <p v-else-if="row.isLost" class="warn" role="alert">{{ t('environments.lost', { name: row.name }) }}</p>
     </div>
     <p v-if="problem" class="bad" role="alert">{{ problem }}</p>
   </div>
@@ -74,6 +82,9 @@ b {
   display: grid;
   grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) 28px;
   align-items: center;
-  gap: 8px;
+  gap: 4px 8px;
+}
+.row p {
+  grid-column: 1 / -1;
 }
 </style>

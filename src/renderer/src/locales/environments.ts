@@ -46,10 +46,14 @@ export const environmentText = {
   },
   'environments.secretSet': { en: 'Set. Type to replace it.', 'zh-CN': '已设置，输入可替换。' },
   'environments.secretUnset': { en: 'No value on this machine', 'zh-CN': '本机上没有值' },
-  'environments.repeated': { en: '{name} is listed twice.', 'zh-CN': '{name} 出现了两次。' },
-  'environments.outdated': {
-    en: 'This environment was changed elsewhere. Save to replace that version, or discard your changes to see it.',
-    'zh-CN': '此环境已在别处被修改。保存将覆盖该版本；放弃更改可查看该版本。',
+  'environments.lost': {
+    en: 'Type the value of {name} again. The browser does not store it.',
+    'zh-CN': '请重新输入 {name} 的值。浏览器不会存储它。',
+  },
+  'environments.notSaved': { en: 'Not saved', 'zh-CN': '未保存' },
+  'environments.staysDraft': {
+    en: 'Your changes to this environment are not saved, and runs do not use them: {name}',
+    'zh-CN': '你对此环境的更改尚未保存，运行不会使用它们：{name}',
   },
   'environments.save': { en: 'Save', 'zh-CN': '保存' },
   'environments.saved': { en: 'Saved', 'zh-CN': '已保存' },

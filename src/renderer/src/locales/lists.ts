@@ -303,10 +303,6 @@ export const listText = {
     en: 'Above this size, the oldest runs are deleted. Leave empty for no limit.',
     'zh-CN': '超出后将删除最早的运行。留空则不限空间。',
   },
-  'retention.wrong': {
-    en: 'Enter a whole number greater than 0, or leave the field empty.',
-    'zh-CN': '请输入大于 0 的整数，或留空。',
-  },
 
   // The project folder.
   'folder.recent': { en: 'Recent folders', 'zh-CN': '最近的文件夹' },

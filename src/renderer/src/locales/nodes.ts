@@ -191,8 +191,12 @@ export const nodeText = {
     'zh-CN': '建议运行三个哨兵（最好分布在三台机器上）。主节点失效时，由它们选出新的主节点：',
   },
   'join.secret': {
-    en: 'The file cluster.secret contains the cluster secret. Copy it to the other machine first.',
-    'zh-CN': '文件 cluster.secret 包含集群密钥，请先复制到另一台机器。',
+    en: 'On the other machine, first save the cluster secret in a file cluster.secret that only you can read.',
+    'zh-CN': '请先在另一台机器上把集群密钥保存到仅你可读的文件 cluster.secret 中。',
+  },
+  'join.login': {
+    en: 'Redis needs a login. On the other machine, first set these environment variables: {names}',
+    'zh-CN': 'Redis 需要登录。请先在另一台机器上设置这些环境变量：{names}',
   },
   'join.localOnly': {
     en: 'This Redis address only works on this machine. On other machines, use its network address.',

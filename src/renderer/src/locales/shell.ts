@@ -140,6 +140,16 @@ export const shellText = {
   'settings.measured': { en: 'Highest rate measured here', 'zh-CN': '本机测得的最高速率' },
   'settings.notMeasured': { en: 'no run yet', 'zh-CN': '尚未运行' },
 
+  'settings.given': { en: 'Set by {name} at the start.', 'zh-CN': '启动时由 {name} 指定。' },
+  'settings.notSaved': {
+    en: 'Not saved. In force: {value}. Enter saves this text, Esc drops it.',
+    'zh-CN': '未保存。当前生效：{value}。按 Enter 保存，按 Esc 放弃。',
+  },
+  'settings.countWrong': {
+    en: 'Enter a whole number from {least} to {most}.',
+    'zh-CN': '请输入 {least} 到 {most} 的整数。',
+  },
+  'limits.durationShort': { en: 'Enter at least {least}.', 'zh-CN': '请至少输入 {least}。' },
   'limits.title': { en: 'Limits of this machine', 'zh-CN': '本机限制' },
   'limits.sub': { en: 'apply to every run, whoever starts it', 'zh-CN': '对所有运行生效，无论由谁启动' },
   'limits.rate': { en: 'Maximum rate', 'zh-CN': '最高速率' },
@@ -153,10 +163,6 @@ export const shellText = {
   'limits.inFlightNote': {
     en: 'Open requests per run on this machine. Extra requests are dropped and counted. Runs with more virtual users are rejected.',
     'zh-CN': '单次运行在本机同时进行的请求数。超出的请求会被丢弃并计数；虚拟用户更多的运行会被拒绝。',
-  },
-  'limits.inFlightWrong': {
-    en: 'Enter a whole number greater than 0, e.g. 5k.',
-    'zh-CN': '请输入大于 0 的整数，例如 5k。',
   },
   'limits.errors': { en: 'Stop at error rate', 'zh-CN': '错误率达到时停止' },
   'limits.errorsNote': {
@@ -173,7 +179,6 @@ export const shellText = {
     en: 'A run adds threads by itself. Set a fixed number if a run reports an overloaded thread while cores are idle.',
     'zh-CN': '运行会自动增加线程。若运行提示线程过载而仍有核心空闲，请设置固定的线程数。',
   },
-  'limits.threadsWrong': { en: 'Enter a whole number from 1 to 256.', 'zh-CN': '请输入 1 到 256 的整数。' },
   'limits.automatic': { en: 'automatic', 'zh-CN': '自动' },
   'limits.durationWrong': {
     en: 'Enter a duration such as 5m, 300s or 1h30m.',
@@ -215,6 +220,26 @@ export const shellText = {
   },
   'cluster.generate': { en: 'Generate', 'zh-CN': '生成' },
   'cluster.rotate': { en: 'Rotate', 'zh-CN': '更换' },
+  'cluster.rotateTitle': { en: 'Give the cluster a new secret?', 'zh-CN': '为集群设置新密钥？' },
+  'cluster.rotateText': {
+    en: 'The cluster and this machine get this secret. Tasks and runs stay, and the former secret stops working. Copy it now, stop all other nodes, and start them with it afterwards.',
+    'zh-CN':
+      '集群和本机都将使用此密钥。任务和运行记录会保留，原密钥将失效。请现在复制它，停止所有其他节点，之后再用它启动这些节点。',
+  },
+  'cluster.rotateNow': { en: 'Change the secret', 'zh-CN': '更换密钥' },
+  'cluster.secretReplace': { en: 'Replace the stored secret?', 'zh-CN': '替换已保存的密钥？' },
+  'cluster.secretRemove': { en: 'Remove the stored secret?', 'zh-CN': '移除已保存的密钥？' },
+  'cluster.passwordReplace': { en: 'Replace the stored password?', 'zh-CN': '替换已保存的密码？' },
+  'cluster.passwordRemove': { en: 'Remove the stored password?', 'zh-CN': '移除已保存的密码？' },
+  'cluster.storedIsLost': {
+    en: 'This cannot be undone, and changes only this machine. It cannot connect to a cluster that still needs the stored one.',
+    'zh-CN': '此操作无法撤销，且只影响本机。若集群仍需要已保存的值，本机将无法连接。',
+  },
+  'cluster.replace': { en: 'Replace', 'zh-CN': '替换' },
+  'cluster.given': {
+    en: 'Set when Stampede was started. Start it again to change the cluster.',
+    'zh-CN': '在启动 Stampede 时指定。如需更换集群，请重新启动。',
+  },
   'cluster.forget': { en: 'Remove', 'zh-CN': '移除' },
   'cluster.ca': { en: 'CA certificate', 'zh-CN': 'CA 证书' },
   'cluster.caNote': {
@@ -230,7 +255,6 @@ export const shellText = {
     en: '0 to 100. Higher values are preferred as master; 0 is never master.',
     'zh-CN': '0 到 100。数值越大越优先担任主节点；0 从不担任。',
   },
-  'cluster.priorityWrong': { en: 'Enter a whole number from 0 to 100.', 'zh-CN': '请输入 0 到 100 的整数。' },
   'cluster.test': { en: 'Test connection', 'zh-CN': '测试连接' },
   'cluster.testing': { en: 'Testing…', 'zh-CN': '正在测试…' },
   'cluster.nextStart': {

@@ -23,6 +23,7 @@ const command = computed(() => cluster.view?.joinCommand ?? null)
 const needsSentinels = computed(() => (cluster.view?.sentinels.alive ?? 0) === 0)
 const notes = computed(() => [
   ...(command.value?.includes('--secret-file') ? [t('join.secret')] : []),
+  ...(cluster.view?.joinVariables ? [t('join.login', { names: cluster.view.joinVariables.join(', ') })] : []),
   ...(isLocalAddress(cluster.view?.address ?? null) ? [t('join.localOnly')] : []),
 ])
 /** Joining loads the page again, and further workers should get the same rights as the first. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef } from 'vue'
 import type { ClusterSettings, ClusterSettingsChange } from '../../../shared/contract/contract.ts'
-import { AppError } from '../../../shared/errors.ts'
+import { MOST } from '../../../shared/contract/default-settings.ts'
 import { roughText } from '../../../shared/text-encoding.ts'
 import CommandButton from '../components/CommandButton.vue'
 import CardBox from '../components/CardBox.vue'
@@ -14,8 +14,10 @@ import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
 import ConnectionTest from './ConnectionTest.vue'
+import CountSetting from './CountSetting.vue'
 import SecretSetting from './SecretSetting.vue'
 import SettingRow from './SettingRow.vue'
+import StoredSecret from './StoredSecret.vue'
 import TextSetting from './TextSetting.vue'
 
 /** The cluster settings of this machine. They apply from the next start, or at once with the button. A join code replaces them. */
@@ -23,6 +25,7 @@ const [store, cluster, notices] = [useSettings(), useCluster(), useNotices()]
 const { t } = useText()
 const { membership, leave } = useMembership()
 const settings = computed<ClusterSettings>(() => store.settings.cluster)
+const given = computed(() => store.settings.given ?? {})
 const change = (wanted: ClusterSettingsChange): Promise<void> => store.change({ cluster: wanted })
 const mode = computed({
   get: () => settings.value.mode,
@@ -62,17 +65,6 @@ async function changeOver(): Promise<void> {
     .finally(() => (changing.value = false))
 }
 
-async function savePriority(text: string): Promise<void> {
-  const priority = Number(text)
-  if (!Number.isInteger(priority) || text.trim() === '') throw new AppError('bad-input', t('cluster.priorityWrong'))
-  await change({ priority })
-}
-/** An empty field keeps the password. */
-async function savePassword(password: string): Promise<void> {
-  if (password !== '') await change({ password })
-}
-const forgetPassword = (): void => void change({ password: null }).catch(notices.showError)
-
 /** Chooses the PEM file of the certificate authority (CA) for the TLS connection to Redis. */
 const caPicker = useTemplateRef<{ open: () => void }>('caPicker')
 const hasCa = computed(() => settings.value.ca !== '')
@@ -87,6 +79,17 @@ async function readCa([file]: File[]): Promise<void> {
   <CardBox v-if="membership?.joined" id="cluster" :title="t('cluster.title')" data-testid="cluster-settings">
     <JoinedCluster class="by-code" :joined="membership.joined" :leave="leave" />
   </CardBox>
+  <CardBox
+    v-else-if="membership?.source === 'outside' && cluster.view?.address"
+    id="cluster"
+    :title="t('cluster.title')"
+    data-testid="cluster-settings"
+  >
+    <SettingRow :label="t('cluster.address')" :note="t('cluster.given')">
+      <span class="mono">{{ cluster.view.address }}</span>
+    </SettingRow>
+    <SettingRow :label="t('cluster.namespace')"><span class="mono">{{ cluster.view.namespace }}</span></SettingRow>
+  </CardBox>
   <CardBox v-else id="cluster" :title="t('cluster.title')" data-testid="cluster-settings">
     <SettingRow :label="t('cluster.mode')" :note="t(mode === 'redis' ? 'cluster.redisNote' : 'cluster.localNote')">
       <SegmentedControl v-model="mode" :options="modes" :label="t('cluster.mode')" />
@@ -94,6 +97,7 @@ async function readCa([file]: File[]): Promise<void> {
     <template v-if="mode === 'redis'">
       <TextSetting
         :label="t('cluster.address')"
+        path="cluster.address"
         :value="settings.address"
         :save="(address: string) => change({ address })"
         placeholder="redis://10.0.0.5:6379"
@@ -103,34 +107,27 @@ async function readCa([file]: File[]): Promise<void> {
       <TextSetting
         :label="t('cluster.namespace')"
         :note="t('cluster.namespaceNote')"
+        path="cluster.namespace"
         :value="settings.namespace"
         :save="(namespace: string) => change({ namespace })"
         mono
       />
       <TextSetting
         :label="t('cluster.user')"
+        path="cluster.username"
+        :maxlength="MOST.username"
         :value="settings.username"
         :save="(username: string) => change({ username })"
         :placeholder="t('cluster.userDefault')"
         mono
       />
-      <TextSetting
-        type="password"
-        :label="t('cluster.password')"
+      <StoredSecret
+        name="password"
+        :is-set="settings.hasPassword"
         :note="t(settings.hasPassword ? 'cluster.passwordSet' : 'cluster.passwordNote', { place })"
-        value=""
-        :save="savePassword"
-        :placeholder="settings.hasPassword ? '••••••••' : ''"
+        placeholder=""
         testid="redis-password"
-      >
-        <CommandButton
-          v-if="settings.hasPassword"
-          small
-          :subject="t('cluster.password')"
-          :label="t('cluster.forget')"
-          @click="forgetPassword"
-        />
-      </TextSetting>
+      />
       <SecretSetting />
       <SettingRow :label="t('cluster.ca')" :note="t('cluster.caNote')">
         <span :class="{ dim: !hasCa }">{{ t(hasCa ? 'cluster.caSet' : 'cluster.caNone') }}</span>
@@ -140,16 +137,20 @@ async function readCa([file]: File[]): Promise<void> {
       </SettingRow>
       <TextSetting
         :label="t('cluster.nodeName')"
-        :value="settings.nodeName"
+        path="cluster.nodeName"
+        :value="given.nodeName?.value ?? settings.nodeName"
+        :given-by="given.nodeName?.by"
         :save="(nodeName: string) => change({ nodeName })"
         :placeholder="t('cluster.nodeNameDefault')"
       />
-      <TextSetting
-        narrow
+      <CountSetting
         :label="t('nodes.priority')"
         :note="t('cluster.priorityNote')"
-        :value="String(settings.priority)"
-        :save="savePriority"
+        path="cluster.priority"
+        :value="given.priority?.value ?? settings.priority"
+        :least="0"
+        :most="MOST.priority"
+        :given-by="given.priority?.by"
       />
       <ConnectionTest :disabled="settings.address === ''" />
     </template>

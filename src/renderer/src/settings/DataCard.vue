@@ -1,8 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { bytes } from '../../../shared/format.ts'
-import { AppError } from '../../../shared/errors.ts'
-import { parseDecimal } from '../../../shared/quantity.ts'
+import { MOST } from '../../../shared/contract/default-settings.ts'
 import AppButton from '../components/AppButton.vue'
 import CommandButton from '../components/CommandButton.vue'
 import CardBox from '../components/CardBox.vue'
@@ -11,7 +10,7 @@ import { useCommandItem } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
 import { useSettings } from '../stores/settings.ts'
 import SettingRow from './SettingRow.vue'
-import TextSetting from './TextSetting.vue'
+import CountSetting from './CountSetting.vue'
 
 /** Where this machine stores tasks and runs, and how many runs it keeps. */
 const store = useSettings()
@@ -19,15 +18,8 @@ const [copy, command] = [useCopy(), useCommandItem()]
 const { t } = useText()
 const kept = computed(() => store.settings.retention)
 const data = computed(() => store.capabilities?.data ?? null)
-const shown = (value: number | null): string => (value === null ? '' : String(value))
 /** Only the desktop app can open the folder. A browser may show the console of another machine. */
 const desktop = window.stampede
-
-async function save(part: keyof typeof kept.value, text: string): Promise<void> {
-  const value = text.trim() === '' ? null : (parseDecimal(text) ?? NaN)
-  if (value !== null && !(Number.isInteger(value) && value >= 1)) throw new AppError('bad-input', t('retention.wrong'))
-  return store.change({ retention: { [part]: value } })
-}
 </script>
 
 <template>
@@ -45,30 +37,30 @@ async function save(part: keyof typeof kept.value, text: string): Promise<void> 
         @click="copy(data.folder)"
       />
     </SettingRow>
-    <TextSetting
-      narrow
+    <CountSetting
       :label="t('retention.runs')"
       :note="t('retention.runsNote')"
-      :value="shown(kept.runs)"
-      :save="(text) => save('runs', text)"
+      path="retention.runs"
+      :value="kept.runs"
+      :most="MOST.runs"
       placeholder="–"
       testid="retention-runs"
     />
-    <TextSetting
-      narrow
+    <CountSetting
       :label="t('retention.days')"
       :note="t('retention.daysNote')"
-      :value="shown(kept.days)"
-      :save="(text) => save('days', text)"
+      path="retention.days"
+      :value="kept.days"
+      :most="MOST.days"
       placeholder="–"
       testid="retention-days"
     />
-    <TextSetting
-      narrow
+    <CountSetting
       :label="t('retention.megabytes')"
       :note="t('retention.megabytesNote')"
-      :value="shown(kept.megabytes)"
-      :save="(text) => save('megabytes', text)"
+      path="retention.megabytes"
+      :value="kept.megabytes"
+      :most="MOST.megabytes"
       placeholder="–"
       testid="retention-megabytes"
     />

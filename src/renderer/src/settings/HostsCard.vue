@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ref, useTemplateRef } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { typedHosts } from '../../../shared/task/request/typed-hosts.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
@@ -12,7 +12,7 @@ import { useSettings } from '../stores/settings.ts'
 /** Public hosts that may be load tested from this machine. */
 const [store, notices] = [useSettings(), useNotices()]
 const { t } = useText()
-const text = ref('')
+const text = computed({ get: () => store.typed['host'] ?? '', set: (now) => store.type('host', now || undefined) })
 const save = (host: string, isAllowed: boolean): Promise<void> =>
   store.setHostAllowed(host, isAllowed).catch(notices.showError)
 
@@ -37,6 +37,10 @@ useCommandItems(() => [
   <CardBox :title="t('settings.hosts')">
     <p class="note">{{ t('settings.hostsNote') }}</p>
     <ul>
+      <li v-for="host in store.settings.given?.allowedHosts?.value" :key="`given ${host}`">
+        <span class="mono">{{ host }}</span>
+        <small class="dim">{{ t('settings.given', { name: store.settings.given!.allowedHosts!.by }) }}</small>
+      </li>
       <li v-for="host in store.settings.allowedHosts" :key="host">
         <span class="mono">{{ host }}</span>
         <IconButton icon="close" :label="t('settings.removeHost', { host })" @click="save(host, false)" />

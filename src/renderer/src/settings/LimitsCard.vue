@@ -1,27 +1,27 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import type { Settings } from '../../../shared/contract/contract.ts'
-import { MAX_THREADS } from '../../../shared/contract/default-settings.ts'
+import { MIN_DURATION_MS, MOST } from '../../../shared/contract/default-settings.ts'
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { AppError, inputError } from '../../../shared/errors.ts'
-import { count, percent, plainNumber } from '../../../shared/format.ts'
-import { parseDecimal, parsePercent } from '../../../shared/quantity.ts'
+import { percent, plainNumber } from '../../../shared/format.ts'
+import { parsePercent } from '../../../shared/quantity.ts'
 import { parseRate } from '../../../shared/task/schema/parts/load-schema.ts'
 import CardBox from '../components/CardBox.vue'
 import { useText } from '../locales/use-text.ts'
 import { useSettings } from '../stores/settings.ts'
+import CountSetting from './CountSetting.vue'
 import TextSetting from './TextSetting.vue'
 
 /** Limits of this node. They also apply to runs that were started on other nodes. */
 const store = useSettings()
 const { t } = useText()
-const limits = computed(() => store.settings.limits)
-const maxRate = computed(() => (limits.value.maxRate === null ? '' : plainNumber(limits.value.maxRate)))
-const maxInFlight = computed(() => (limits.value.maxInFlight === null ? '' : count(limits.value.maxInFlight)))
-const stopAtErrors = computed(() => (limits.value.stopAtErrors === null ? '' : percent(limits.value.stopAtErrors)))
-const maxDuration = computed(() =>
-  limits.value.maxDurationMs === null ? '' : formatDuration(limits.value.maxDurationMs),
-)
+const given = computed(() => store.settings.given ?? {})
+/** The limit that is in force. */
+function limit(name: 'maxRate' | 'maxDurationMs' | 'maxInFlight' | 'stopAtErrors'): number | null {
+  return given.value[name]?.value ?? store.settings.limits[name]
+}
+const shown = (value: number | null, format: (value: number) => string): string => (value === null ? '' : format(value))
 
 async function saveRate(text: string): Promise<void> {
   if (text.trim() === '') return save({ maxRate: null })
@@ -30,23 +30,16 @@ async function saveRate(text: string): Promise<void> {
   return save({ maxRate: read.rate })
 }
 async function saveDuration(text: string): Promise<void> {
-  return save({ maxDurationMs: readBy(parseDuration, text, 'limits.durationWrong') })
-}
-async function saveInFlight(text: string): Promise<void> {
-  return save({ maxInFlight: readBy(parseCount, text, 'limits.inFlightWrong') })
-}
-async function saveThreads(text: string): Promise<void> {
-  return save({ threads: readBy((written) => parseCount(written, MAX_THREADS), text, 'limits.threadsWrong') })
+  const maxDurationMs = readBy(parseDuration, text, 'limits.durationWrong')
+  if (maxDurationMs !== null && maxDurationMs < MIN_DURATION_MS)
+    throw new AppError('bad-input', t('limits.durationShort', { least: formatDuration(MIN_DURATION_MS) }))
+  return save({ maxDurationMs: maxDurationMs && Math.round(maxDurationMs) })
 }
 async function saveErrors(text: string): Promise<void> {
   return save({ stopAtErrors: readBy(parsePercent, text, 'limits.errorsWrong') })
 }
 function save(change: Partial<Settings['limits']>): Promise<void> {
   return store.change({ limits: change })
-}
-function parseCount(text: string, most = Infinity): number | null {
-  const parsed = parseDecimal(text)
-  return parsed !== null && Number.isInteger(parsed) && parsed > 0 && parsed <= most ? parsed : null
 }
 /** Parses a limit. An empty text means no limit. */
 function readBy(parse: (text: string) => number | null, text: string, wrong: Parameters<typeof t>[0]): number | null {
@@ -62,7 +55,9 @@ function readBy(parse: (text: string) => number | null, text: string, wrong: Par
       narrow
       :label="t('limits.rate')"
       :note="t('limits.rateNote')"
-      :value="maxRate"
+      path="limits.maxRate"
+      :value="shown(limit('maxRate'), plainNumber)"
+      :given-by="given.maxRate?.by"
       :save="saveRate"
       :placeholder="t('limits.none')"
       testid="limit-rate"
@@ -71,17 +66,20 @@ function readBy(parse: (text: string) => number | null, text: string, wrong: Par
       narrow
       :label="t('limits.duration')"
       :note="t('limits.durationNote')"
-      :value="maxDuration"
+      path="limits.maxDurationMs"
+      :value="shown(limit('maxDurationMs'), formatDuration)"
+      :given-by="given.maxDurationMs?.by"
       :save="saveDuration"
       :placeholder="t('limits.none')"
       testid="limit-duration"
     />
-    <TextSetting
-      narrow
+    <CountSetting
       :label="t('limits.inFlight')"
       :note="t('limits.inFlightNote')"
-      :value="maxInFlight"
-      :save="saveInFlight"
+      path="limits.maxInFlight"
+      :value="limit('maxInFlight')"
+      :most="MOST.maxInFlight"
+      :given-by="given.maxInFlight?.by"
       :placeholder="t('limits.none')"
       testid="limit-in-flight"
     />
@@ -89,17 +87,19 @@ function readBy(parse: (text: string) => number | null, text: string, wrong: Par
       narrow
       :label="t('limits.errors')"
       :note="t('limits.errorsNote')"
-      :value="stopAtErrors"
+      path="limits.stopAtErrors"
+      :value="shown(limit('stopAtErrors'), percent)"
+      :given-by="given.stopAtErrors?.by"
       :save="saveErrors"
       :placeholder="t('limits.none')"
       testid="limit-errors"
     />
-    <TextSetting
-      narrow
+    <CountSetting
       :label="t('limits.threads')"
       :note="t('limits.threadsNote')"
-      :value="String(limits.threads ?? '')"
-      :save="saveThreads"
+      path="limits.threads"
+      :value="store.settings.limits.threads"
+      :most="MOST.threads"
       :placeholder="t('limits.automatic')"
       testid="limit-threads"
     />

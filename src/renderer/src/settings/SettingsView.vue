@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { nextTick, onMounted } from 'vue'
+import { computed, nextTick, onMounted } from 'vue'
 import { useRoute } from 'vue-router'
 import { rate } from '../../../shared/format.ts'
 import AppButton from '../components/AppButton.vue'
@@ -8,6 +8,7 @@ import BannerLine from '../components/BannerLine.vue'
 import CardBox from '../components/CardBox.vue'
 import PageHeader from '../components/PageHeader.vue'
 import { useMeasuredRate } from '../composables/use-measured-rate.ts'
+import UndoButtons from '../editor/UndoButtons.vue'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
@@ -22,6 +23,12 @@ import SettingRow from './SettingRow.vue'
 const [store, notices, route] = [useSettings(), useNotices(), useRoute()]
 const { t } = useText()
 const measured = useMeasuredRate()
+const history = {
+  canUndo: computed(() => store.canUndo),
+  canRedo: computed(() => store.canRedo),
+  undo: () => void store.undo().catch(notices.showError),
+  redo: () => void store.redo().catch(notices.showError),
+}
 /** Fills in the cluster settings from the join link that the user has opened. */
 async function acceptOffer(): Promise<void> {
   const { offer } = store
@@ -35,7 +42,7 @@ onMounted(async () => {
 </script>
 
 <template>
-  <PageHeader :title="t('shell.settings')" />
+  <PageHeader :title="t('shell.settings')"><UndoButtons :history="history" /></PageHeader>
   <div class="page">
     <GeneralCard />
     <BannerLine

@@ -61,6 +61,7 @@ onMounted(() => {
     notices.listen(),
     connection.listen(),
     environments.listen(),
+    settings.listen(),
   )
   const stopReset = bridge.onReset?.(() => {
     void loadAll()

@@ -13,7 +13,14 @@ const RELOAD_MS = 300
 /** The environments, and the one in which this window runs and tries tasks. */
 export const useEnvironments = defineStore('environments', () => {
   const bridge = useBridge()
-  const list = shallowRef<EnvironmentList>({ environments: [], setSecrets: {}, secretIds: {}, file: null, error: null })
+  const list = shallowRef<EnvironmentList>({
+    environments: [],
+    setSecrets: {},
+    secretIds: {},
+    folder: null,
+    file: null,
+    error: null,
+  })
   const all = computed(() => list.value.environments)
   /** Empty for none. A name stays if its environment disappears, so that a run fails instead of going elsewhere. */
   const selected = ref(remembered(KEY) ?? '')
@@ -53,9 +60,11 @@ export const useEnvironments = defineStore('environments', () => {
     list.value = changed
   }
 
-  async function save(change: EnvironmentChange): Promise<void> {
-    showChanged(await bridge.invoke('environment.save', change))
+  async function save(change: EnvironmentChange): Promise<EnvironmentList> {
+    const changed = await bridge.invoke('environment.save', change)
+    showChanged(changed)
     if (selected.value === change.replaces?.name) selected.value = change.environment.name
+    return changed
   }
 
   async function remove(name: string): Promise<void> {
@@ -63,11 +72,21 @@ export const useEnvironments = defineStore('environments', () => {
     if (selected.value === name) selected.value = ''
   }
 
+  /** By the name of an environment that an import has changed. Its page begins from there, so that Undo can go back. */
+  const beforeImport = new Map<string, EnvironmentList>()
+  function takeListBeforeImport(name: string): EnvironmentList | undefined {
+    const before = beforeImport.get(name)
+    beforeImport.delete(name)
+    return before?.folder === list.value.folder ? before : undefined
+  }
+
   async function importPostman(text: string): Promise<string> {
+    const before = list.value
     const { name } = await bridge.invoke('environment.import', { text })
+    if (before.environments.some((one) => one.name === name)) beforeImport.set(name, before)
     await load()
     return name
   }
 
-  return { list, all, selected, choice, load, listen, save, remove, importPostman }
+  return { list, all, selected, choice, load, listen, save, remove, importPostman, takeListBeforeImport }
 })

@@ -1,16 +1,17 @@
 import type { Language } from '../../../shared/messages/message.ts'
 import { defineStore } from 'pinia'
-import { computed, ref, shallowRef } from 'vue'
-import type { Capabilities, Settings, SettingsChange } from '../../../shared/contract/contract.ts'
-import { DEFAULT_SETTINGS } from '../../../shared/contract/default-settings.ts'
+import { computed, onScopeDispose, ref } from 'vue'
+import type { Capabilities, ClusterSettingsChange, SettingsChange } from '../../../shared/contract/contract.ts'
+import { defined } from '../../../shared/records.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
 import { useBridge } from './bridge.ts'
 import { createReads } from './reads.ts'
+import { fieldsOf, openSettings, withFields } from './settings-document.ts'
 
 /** The user's settings and the capabilities of this host. Changes are saved at once. */
 export const useSettings = defineStore('settings', () => {
   const bridge = useBridge()
-  const { settings, saved, read, change, settled } = createSavedSettings()
+  const { settings, read, save, ...editing } = useEditedSettings()
   const capabilities = ref<Capabilities | null>(null)
   /** A cluster that a link asks to join. Nothing changes until the user agrees. */
   const offer = ref<{ address: string; namespace: string } | null>(null)
@@ -30,13 +31,18 @@ export const useSettings = defineStore('settings', () => {
     await Promise.all([read(), refreshCapabilities()])
   }
 
-  const hostChanges = new SerialQueue()
-  /** Adds or removes an allowed host. The list is loaded first, because another window may have changed it. */
+  /** A lost connection is reported by its own banner. */
+  const listen = (): (() => void) => bridge.on('settings:changed', () => void read().catch(() => undefined))
+
   function setHostAllowed(host: string, isAllowed: boolean): Promise<void> {
-    return hostChanges.run(async () => {
-      const others = (await bridge.invoke('settings.get', {})).allowedHosts.filter((other) => other !== host)
-      await change({ allowedHosts: isAllowed ? [...others, host] : others })
-    })
+    const others = settings.value.allowedHosts.filter((other) => other !== host)
+    return editing.change({ allowedHosts: isAllowed ? [...others, host] : others })
+  }
+
+  const secretChanges = new SerialQueue()
+  /** Stores or removes a secret. It is no part of the document, so that no draft holds it. */
+  function keepSecret(cluster: Pick<ClusterSettingsChange, 'password' | 'secret'>): Promise<void> {
+    return secretChanges.run(() => bridge.invoke('settings.set', { cluster }).then(read))
   }
 
   const capabilityReads = createReads()
@@ -47,8 +53,9 @@ export const useSettings = defineStore('settings', () => {
 
   return {
     settings,
-    saved,
-    settled,
+    ...editing,
+    /** Commands that use the settings wait for this, because the click on their button also saves the last field. */
+    settled: (): Promise<unknown> => Promise.allSettled([save(), secretChanges.settled()]),
     offer,
     capabilities,
     theme,
@@ -56,59 +63,72 @@ export const useSettings = defineStore('settings', () => {
     systemDark,
     systemLanguage,
     load,
-    change,
+    listen,
+    keepSecret,
     setHostAllowed,
     refreshCapabilities,
   }
 })
 
-function createSavedSettings() {
+function useEditedSettings() {
   const bridge = useBridge()
-  /** Includes the changes that are still being saved. */
-  const settings = ref<Settings>(DEFAULT_SETTINGS)
-  /** The settings as the backend last confirmed them. */
-  const saved = shallowRef(DEFAULT_SETTINGS)
-  const [reads, writes] = [createReads(), new SerialQueue()]
-  /** The changes that are being saved, oldest first. */
-  const unsaved: SettingsChange[] = []
+  const { edited, saved } = openSettings(bridge)
+  const isOpen = ref(false)
+  onScopeDispose(() => edited.close())
+  const typed = computed(() => edited.value.typed)
+  /** Typing changes the document, but not this. */
+  const fields = computed(() => edited.value.fields)
 
-  function show(confirmed = saved.value): void {
-    saved.value = confirmed
-    settings.value = unsaved.reduce<Settings>(changed, confirmed)
+  async function read(): Promise<void> {
+    await edited.refresh()
+    if (isOpen.value) return
+    isOpen.value = true
+    // The way from the defaults to the stored settings is no step of Undo.
+    edited.steps.past.length = 0
+    if (!(await edited.resumeDraft())) return
+    // Only a draft without its base cannot be merged.
+    if (edited.state === 'conflict') edited.discard()
+    await save()
   }
 
-  async function save(wanted: SettingsChange): Promise<void> {
+  /** If the store refuses the fields, its own are shown again. */
+  async function save(paths = Object.keys(fields.value)): Promise<void> {
     try {
-      saved.value = await bridge.invoke('settings.set', wanted)
-      reads.outdate()
-    } finally {
-      unsaved.shift()
-      show()
+      await edited.save()
+    } catch (error) {
+      const stored = Object.fromEntries(paths.map((path) => [path, edited.base.value.fields[path]]))
+      edited.change({ ...edited.value, fields: { ...fields.value, ...stored } })
+      throw error
     }
   }
 
-  return {
-    settings,
-    saved,
-    read: () => reads.read(bridge.invoke('settings.get', {}), show),
-    /** Shows the new value at once, then saves it. If it is refused, the saved one is shown again. */
-    change: (wanted: SettingsChange): Promise<void> => {
-      unsaved.push(wanted)
-      show()
-      return writes.run(() => save(wanted))
-    },
-    /** Commands that use the settings wait for this, because the click on their button also saves the last field. */
-    settled: (): Promise<unknown> => writes.settled(),
+  /** Passes the steps in which a text was typed and not yet in force. */
+  function step(move: () => unknown): Promise<void> {
+    const before = typed.value
+    while (move() !== undefined) if (Object.keys(typed.value).every((path) => path in before)) break
+    return save()
   }
-}
 
-function changed(settings: Settings, wanted: SettingsChange): Settings {
-  const { password: _, secret: __, ...cluster } = wanted.cluster ?? {}
   return {
-    ...settings,
-    ...wanted,
-    limits: { ...settings.limits, ...wanted.limits },
-    retention: { ...settings.retention, ...wanted.retention },
-    cluster: { ...settings.cluster, ...cluster },
+    /** Includes the changes that are still being saved. */
+    settings: computed(() => withFields(saved.value, fields.value)),
+    saved,
+    typed,
+    read,
+    save,
+    canUndo: computed(() => isOpen.value && edited.steps.past.length > 0),
+    canRedo: computed(() => edited.steps.future.length > 0),
+    undo: () => step(() => edited.undo()),
+    redo: () => step(() => edited.redo()),
+    /** Shows the new values at once, then saves them. Secrets go through `keepSecret`. */
+    change(wanted: SettingsChange): Promise<void> {
+      edited.change({ ...edited.value, fields: { ...fields.value, ...fieldsOf(wanted) } })
+      return save(Object.keys(fieldsOf(wanted)))
+    },
+    /** Keeps the text of a field as a draft; undefined drops it. */
+    type(path: string, text: string | undefined): void {
+      const all = defined<Record<string, string>>({ ...typed.value, [path]: text })
+      edited.change({ ...edited.value, typed: all }, { field: text === undefined ? null : path })
+    },
   }
 }

@@ -43,6 +43,7 @@ export const project = {
   'environment.nameTaken': 'There is already an environment "{name}".',
   'environment.changed': 'The environment "{name}" was changed elsewhere, so nothing was saved.',
   'environment.changedMeanwhile': 'The environments were changed elsewhere at the same moment, so nothing was saved.',
+  'environment.repeated': '{name} is listed twice.',
   'environment.valueGone': 'This value of {name} is no longer stored. Type it again.',
   'environment.secretInvalid': 'Secrets are a list of names, which consist of letters, digits, _ and -.',
   'environment.secretHasValue': 'A name is used both for a variable and for a secret.',

@@ -37,6 +37,7 @@ export const project: Record<keyof typeof english, string> = {
   'environment.nameTaken': '已存在环境“{name}”。',
   'environment.changed': '环境“{name}”已在别处被修改，因此未保存。',
   'environment.changedMeanwhile': '环境恰好同时在别处被修改，因此未保存任何内容。',
+  'environment.repeated': '{name} 出现了两次。',
   'environment.valueGone': '{name} 的这个值已不再保存，请重新输入。',
   'environment.secretInvalid': '密钥应为名称列表，名称由字母、数字、_ 和 - 组成。',
   'environment.secretHasValue': '同一名称同时用于变量和密钥。',

@@ -79,6 +79,7 @@ test('secrets follow a renamed environment, stay in their project, and are delet
     environments: [renamed],
     setSecrets: { staging: ['TOKEN'] },
     secretIds: { staging: { TOKEN: expect.any(String) } },
+    folder: expect.stringContaining('project-'),
     file: ENVIRONMENTS_FILE,
     error: null,
   })
