@@ -237,7 +237,7 @@ test('a file that takes long to convert shows its progress, and is not opened af
   await dialog.waitFor({ ...TIMEOUT, state: 'detached' })
 })
 
-test('a Postman collection uses its environment, dropped before, with or after it, or pasted', async () => {
+test('a Postman collection uses its environment, dropped before, with or after it, or pasted, and no other collection does', async () => {
   host = await open('console')
   const { page } = host
   await page.getByTestId('run-button').waitFor(TIMEOUT)
@@ -265,6 +265,10 @@ test('a Postman collection uses its environment, dropped before, with or after i
   await page.getByTestId('url-input').focus()
   await paste(page, environment(4))
   await isAt('http://127.0.0.1:4/together')
+  await page.getByText('With the values of staging.').waitFor(TIMEOUT)
+  const own = { ...JSON.parse(collection('own')), variable: [{ key: 'base', value: 'http://127.0.0.1:5' }] }
+  await drop(host, 'other.json', JSON.stringify(own))
+  await isAt('http://127.0.0.1:5/own')
 })
 
 test('a JMeter plan that is dropped with its CSV file becomes a task with both', async () => {

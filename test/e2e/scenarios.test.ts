@@ -50,7 +50,7 @@ test('two scenarios are added, run with their own rates, and shown alone and tog
     await page.getByRole('treeitem', { name: 'scenario 1' }).click()
     await page.getByLabel('Scenario name').fill('buy')
     await page.getByTestId('run-button').click()
-    await page.getByText('The scenarios "buy" and "buy" have the same name.').first().waitFor(TIMEOUT)
+    await page.getByText('The name "buy" is used twice.').first().waitFor(TIMEOUT)
     await page.getByLabel('Scenario name').fill('browse')
     await page.getByTestId('run-button').click()
 

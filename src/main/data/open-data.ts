@@ -36,7 +36,7 @@ export async function openData({
 }
 
 function orderOf(task: Pick<Workload, 'flow'>, { name, mode }: SharedRows): Pick<SharedRows, 'stride' | 'isOnDemand'> {
-  return mode === 'sequential' && maySkipRows(task, name)
+  return (mode ?? 'sequential') === 'sequential' && maySkipRows(task, name)
     ? { isOnDemand: true }
     : { stride: rowsPerIteration(task, name) }
 }

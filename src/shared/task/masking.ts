@@ -6,6 +6,11 @@ import { isPasswordName, isSecretHeader, isSecretName, isSecretParameter } from 
  */
 
 export const MASK = '•••'
+/** In `env`, stands for the stored value that has another name: `•••(TOKEN)`. */
+export function renamedMask(storedName: string): string {
+  return `${MASK}(${storedName})`
+}
+
 /** Shown instead of a private key. It has the PEM format of a key, so that the masked task is still valid. */
 export const MASKED_KEY = `-----BEGIN PRIVATE KEY-----\n${MASK}\n-----END PRIVATE KEY-----\n`
 

@@ -291,9 +291,10 @@ export interface DataSpec {
    * How rows are assigned to iterations, by the number of the iteration. `sequential`: in order, starting again after
    * the last row. `random`: drawn at random. `unique`: each row at most once; the run ends when all are used.
    * `user`: by the number of the virtual user instead, which keeps its row. `auto`: as `user` for those whose login
-   * or shared code reads the file, and otherwise as `sequential`.
+   * or shared code reads the file, and otherwise as `sequential`. Without a mode, it is `sequential` until an edit lets
+   * a login read the file.
    */
-  mode: 'sequential' | 'random' | 'unique' | 'user' | 'auto'
+  mode?: 'sequential' | 'random' | 'unique' | 'user' | 'auto'
   /** With `mode: user`: start again at the first row if there are more users than rows. */
   reuse?: boolean
   delimiter?: ',' | ';' | '\t' | '|'

@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { rename } from '../../../src/renderer/src/editor/names/rename.ts'
 import { parse } from 'yaml'
 import { editedTask } from '../../../src/main/project/edit-task.ts'
 import { withoutRepeats } from '../../../src/main/project/task-parts.ts'
-import { renameScenario } from '../../../src/renderer/src/editor/scenarios/scenario-form.ts'
-import { renameStep } from '../../../src/renderer/src/editor/steps/step-form.ts'
 import { specInput } from '../../../src/renderer/src/editor/draft/task-form.ts'
 import { TreeEdits, type Edit } from '../../../src/renderer/src/editor/tree/tree-edits.ts'
 import type { TreeRow } from '../../../src/renderer/src/editor/tree/tree-rows.ts'
@@ -111,9 +110,9 @@ const EDITS: Record<string, (edits: TreeEdits, other: TreeRow) => Edit> = {
     () =>
       form.steps[node.step]?.request.headers.splice(0, 1, { name: 'A', value: 'b' }),
   rename:
-    (_, { form, node }) =>
+    (_, { form, node }, task) =>
     () =>
-      renameStep(form, node.step, `${form.steps[node.step]?.name}x`),
+      form.steps[node.step] && rename(task, form.steps[node.step]!, `${form.steps[node.step]!.name}x`),
 }
 
 test('any edits keep the meaning of the task, and the comments of what remains', async () => {
@@ -124,8 +123,8 @@ test('any edits keep the meaning of the task, and the comments of what remains',
     for (const [name, one, other, pause] of chosen) {
       const rows = tree.rows.value
       tree.select(rows[one % rows.length]!.key)
-      EDITS[name]?.(new TreeEdits(tree), rows[other % rows.length]!)?.()
-      if (name === 'name' && form.scenarios.length > 0) renameScenario(form, 0, `${form.scenarios[0]!.name}x`)
+      EDITS[name]?.(new TreeEdits(tree), rows[other % rows.length]!, form)?.()
+      if (name === 'name' && form.scenarios.length > 0) rename(form, form.scenarios[0]!, `${form.scenarios[0]!.name}x`)
       // Edits in quick succession are saved together.
       if (pause === 0 || !parseTaskSpec(specInput(form)).ok) continue
       const left = ['list', 'item', 'cart'].filter((step) => JSON.stringify(saved()).includes(`/${step}"`))

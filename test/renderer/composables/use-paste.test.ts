@@ -5,6 +5,7 @@ import {
   lacksEnvironment,
   lacksParts,
   lacksServer,
+  withBasePath,
 } from '../../../src/renderer/src/composables/use-paste.ts'
 
 test('distinguishes commands and exports of other programs from a URL and from plain text', () => {
@@ -28,6 +29,9 @@ test('distinguishes commands and exports of other programs from a URL and from p
     'api.example.com/orders',
     'tcp://127.0.0.1:6379',
     'GET',
+    '{{accounts.username}}',
+    '{{vars.base}}/a',
+    '[::1]:8080/a',
     'what is curl',
     '',
   ])
@@ -48,4 +52,14 @@ test.each([
     server: lacksServer(imported),
     environment: lacksEnvironment(imported),
   }).toEqual(asked)
+})
+
+test('the server that an OpenAPI document lacks gets its base path, unless it has a path of its own', () => {
+  const skipped = [{ what: '/v1', sentence: { key: 'imports.skipped.no-host' } }]
+  const given = ['http://h:1', 'http://h/', 'http://h/v2']
+  expect(given.map((one) => withBasePath(one, { format: 'openapi', skipped } as never))).toEqual([
+    'http://h:1/v1',
+    'http://h/v1',
+    'http://h/v2',
+  ])
 })

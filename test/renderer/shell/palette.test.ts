@@ -23,6 +23,11 @@ describe('command palette', () => {
     expect(found('')).toEqual(['New task', 'search-api', 'checkout-api', 'checkout', 'w1'])
   })
 
+  test('offers a tab before a command that only mentions its name', () => {
+    const actions = ['Export as YAML', 'Task: YAML'].map((label) => entry('actions', label))
+    expect(found('yaml', actions)).toEqual(['Task: YAML', 'Export as YAML'])
+  })
+
   test('finds every typed word in label and detail, in any case', () => {
     expect(found('POST check')).toEqual(['checkout-api'])
     expect(found('WORKER')).toEqual(['w1'])

@@ -1,5 +1,8 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
+import { mapStrings } from '../../../shared/records.ts'
+import { literally, parseTemplate } from '../../../shared/task/expressions/template-text.ts'
+import { EXPRESSIONS } from '../../../shared/task/masking.ts'
 import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { AuthSpec, RequestSpec, TransportSpec } from '../../../shared/task/task.ts'
 import { taskOfCopied, type Around, type CopiedRequest } from '../common/assemble.ts'
@@ -121,7 +124,20 @@ function requestOf(
     ...content,
   }
   noteRest(line, flags, { url: target, method: request.method }, notes)
-  return { request, auth, transport, taken: takenOf(request, headers, type, sent) }
+  return {
+    ...mapStrings({ request, auth }, withLiteralBraces),
+    transport,
+    taken: takenOf(request, headers, type, sent),
+  }
+}
+
+const BRACES = new RegExp(String.raw`${EXPRESSIONS.source}|\{\{`, 'g')
+
+/** Braces that are no variable, such as those of a template for the server, are sent as curl sends them. */
+function withLiteralBraces(text: string): string {
+  return text.replace(BRACES, (one) =>
+    parseTemplate(one, { vars: [], env: null, data: {} }).ok ? one : literally(one),
+  )
 }
 
 /** A variable of the shell becomes one of `env` in a header, where neither escapes its value. */

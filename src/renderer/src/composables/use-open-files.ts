@@ -11,10 +11,10 @@ import { useText } from '../locales/use-text.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useOpening, type Progress } from '../stores/opening.ts'
-import { useTasks } from '../stores/tasks.ts'
+import { usePostmanFiles } from '../stores/postman-files.ts'
 import { isRequestFileName } from './given-files.ts'
 import { useOpenCollection } from './use-open-collection.ts'
-import { isCommand, usePaste } from './use-paste.ts'
+import { isCommand, usePaste, type Source } from './use-paste.ts'
 
 /** A file that is named like a script may instead contain requests copied from a browser. */
 function isScript({ name, text = '' }: ScriptFile): boolean {
@@ -37,10 +37,9 @@ export function useOpenFiles(): {
   /** Opens files that have already been read. */
   openTexts: (read: readonly ReadFile[]) => Promise<void>
 } {
-  const [notices, tasks, opening, openOne] = [useNotices(), useTasks(), useOpening(), useOpenOne()]
+  const [notices, postman, opening, openOne] = [useNotices(), usePostmanFiles(), useOpening(), useOpenOne()]
   const [{ openText, openScript }, { openPicked }] = [usePaste(), useOpenCollection()]
 
-  /** Postman environments are kept, so that they apply to a collection opened with, before or after them. */
   async function openRead(opened: readonly ReadFile[], { signal, converting }: Progress): Promise<void> {
     converting()
     const read = withoutNeighbours(opened)
@@ -50,11 +49,11 @@ export function useOpenFiles(): {
     const rows = all.filter(({ name }) => isRowsName(name))
     // Data files that are opened together with a test plan are attached to it, not opened as tasks.
     const others = rows.length < all.length ? all.filter((one) => !rows.includes(one)) : all
-    if (environments.length > 0) tasks.keepEnvironments(environments)
-    for (const one of others) await reportErrors(signal, () => openOne(one, rows, signal))
     const [newest] = environments
     if (newest !== undefined && others.length === 0)
-      await reportErrors(signal, async () => void (await openText(newest, { signal })))
+      return reportErrors(signal, async () => void (await openText(newest, { signal, environments })))
+    const around = { beside: rows, signal, ...(newest && { environments: postman.add(environments, postman.waiting) }) }
+    for (const one of others) await reportErrors(signal, () => openOne(one, around))
   }
 
   async function openTexts(read: readonly ReadFile[]): Promise<void> {
@@ -110,14 +109,13 @@ function useOpenOne() {
   const { openText } = usePaste()
   const { t } = useText()
 
-  /** @param beside the data files that were opened together with this file. */
+  /** @param around has the data files and environments that were opened together with this file. */
   async function openOne(
     { name, text, file, path }: ReadFile,
-    beside: readonly ReadFile[],
-    signal: AbortSignal,
+    around: Source & { signal: AbortSignal },
   ): Promise<void> {
-    if (isStoredRunName(name)) await openRun(text, signal)
-    else if (!(await openText(text, { beside, file, path, signal })))
+    if (isStoredRunName(name)) await openRun(text, around.signal)
+    else if (!(await openText(text, { ...around, file, path })))
       notices.show({ level: 'info', text: t(isRowsName(name) ? 'drop.dataFile' : 'drop.unknown', { name }) }, 6000)
   }
 

@@ -18,6 +18,7 @@ import { readClipboard } from './export-text.ts'
 import { propertiesOfImport, withProperties, withPropertyLines } from './import-properties.ts'
 import { withFiles, withStartsOf } from './with-files.ts'
 import { useOpening } from '../stores/opening.ts'
+import { usePostmanFiles } from '../stores/postman-files.ts'
 import { taskOfImport } from './reimport.ts'
 import { unreadScriptTask } from '../../../shared/task/schema/unread-script.ts'
 
@@ -40,14 +41,14 @@ export function isImportable(text: string): boolean {
     isCommand(text) ||
     isK6Script(text) ||
     isForeignPlan(text) ||
-    /^\s*[{[]/.test(text) ||
+    /^\s*(?:\{\s*"|\[\s*\{)/.test(text) ||
     /^(?:[ \t\r]*(?:#[^\n]*)?\n)*[ \t]*schema[ \t]*:[ \t]*['"]?stampede\./.test(text) ||
     /^\s*['"]?(?:openapi|swagger)['"]?\s*:/.test(text) ||
     /^\s*(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS)\s+https?:\/\//.test(text)
   )
 }
 
-interface Source {
+export interface Source {
   /** Data files that were opened with the text. */
   beside?: readonly FileBeside[]
   file?: File | undefined
@@ -55,6 +56,8 @@ interface Source {
   path?: string | undefined
   /** If it is aborted, nothing is opened. */
   signal?: AbortSignal
+  /** The Postman environments that were opened with the text. Default: those that wait for a collection. */
+  environments?: string[]
   /** See {@link Pasted.properties}. */
   properties?: string
 }
@@ -65,6 +68,13 @@ export function hasChoice({ requests = [], servers = [], namedEnvironments = [] 
 
 export function lacksServer({ skipped }: Imported): boolean {
   return skipped.some(({ sentence }) => asksForServer(sentence))
+}
+
+/** Adds the path of an OpenAPI server that has no host, such as `/v1`, to an address without a path. */
+export function withBasePath(address: string, { format, skipped }: Imported): string {
+  const path = skipped.find(({ sentence }) => asksForServer(sentence))?.what ?? ''
+  const isBare = /^https?:\/\/[^/?#]+\/?$/i.test(address)
+  return format === 'openapi' && path.startsWith('/') && isBare ? address.replace(/\/?$/, '') + path : address
 }
 
 const takesEnvironments = ({ format }: Imported): boolean => format === 'postman' || format === 'postman-yaml'
@@ -167,20 +177,18 @@ function usePropertyQuestion(
 
 /** Converts texts and scripts to tasks, without opening them. */
 function useParsing() {
-  const [tasks, notices, bridge] = [useTasks(), useNotices(), useBridge()]
+  const [postman, notices, bridge] = [usePostmanFiles(), useNotices(), useBridge()]
   const { t } = useText()
 
   /** Returns null if there is nothing to open in the text. Throws AppError `bad-input` if its content is invalid. */
-  async function parseText(text: string, { beside = [], path, properties }: Source = {}): Promise<Pasted | null> {
+  async function parseText(text: string, from: Source = {}): Promise<Pasted | null> {
+    const { beside = [], path, properties, environments = isCommand(text) ? [] : postman.waiting } = from
     if (text.trim() === '') return null
     const read = /\s/.test(text.trim()) || /^[{[]/.test(text.trim()) ? null : readTaskUrl(text.trim())
     if (read?.ok === true) return { spec: defaultTaskSpec(read.url), taken: [], skipped: [] }
-    if (isPostmanEnvironmentText(text)) return withEnvironment(text)
+    if (isPostmanEnvironmentText(text)) return withEnvironments(from.environments ?? [text])
     if (isK6Script(text)) return readScript({ script: { file: 'script.js', modules: { 'script.js': text } } })
-    const known = {
-      ...(tasks.environments.length > 0 && { environments: tasks.environments }),
-      ...(path !== undefined && { path }),
-    }
+    const known = { ...(environments.length > 0 && { environments }), ...(path !== undefined && { path }) }
     const imported = await bridge
       .invoke('import.parse', {
         format: 'auto',
@@ -190,16 +198,20 @@ function useParsing() {
         ...withStartsOf(beside),
       })
       .catch(nullIfUnknownFormat)
-    if (imported?.format === 'postman') tasks.collection = text
     if (imported === null) return null
+    postman.waiting = postman.waiting.filter((one) => !environments.includes(one))
     const mayChange = hasChoice(imported) || lacksParts(imported) || propertiesOfImport(imported).length > 0
-    return mayChange ? { ...imported, text, ...known, ...(properties !== undefined && { properties }) } : imported
+    return mayChange || imported.format === 'postman'
+      ? { ...imported, text, ...known, ...(properties !== undefined && { properties }) }
+      : imported
   }
 
-  /** Keeps a Postman environment for later collections, and imports the last collection again with it. */
-  async function withEnvironment(text: string): Promise<Pasted | null> {
-    tasks.keepEnvironments([text])
-    if (tasks.collection !== null) return parseText(tasks.collection)
+  /** Imports the collection that is shown again with Postman environments, or else keeps them for the next. */
+  async function withEnvironments(opened: string[]): Promise<Pasted | null> {
+    const { format, text, environments, beside = [] } = postman.shown ?? {}
+    if (format === 'postman' && text !== undefined)
+      return parseText(text, { beside, environments: postman.add(opened, environments) })
+    postman.waiting = postman.add(opened, postman.waiting)
     notices.show({ level: 'info', text: t('drop.environment') }, 8000)
     return null
   }

@@ -23,6 +23,7 @@ import IdStrip from './strips/IdStrip.vue'
 import ImportStrip from './import/ImportStrip.vue'
 import { useImport } from './import/use-import.ts'
 import LoadSettings from './LoadSettings.vue'
+import { provideRenaming } from './names/use-rename.ts'
 import RequestPage from './RequestPage.vue'
 import { showCodeError } from './show-code-error.ts'
 import { namesOfCode } from './step-code/code-names.ts'
@@ -64,9 +65,10 @@ const text = useText()
 const { t } = text
 const draft = createDraft()
 provideFieldProblems(draft)
+provideRenaming(draft.form)
 const script = useScript(draft)
 const imports = useImport(
-  draft.form,
+  draft,
   () => draft.state === 'new',
   (imported, wasNew) => {
     const undo = draft.fill(imported, wasNew)
@@ -322,6 +324,7 @@ async function drop(event: DragEvent): Promise<void> {
       :can-undo="imports.canUndo.value"
       :notes="imports.notes"
       :kept-thresholds="imports.keptThresholds.value"
+      :lost-settings="imports.lostSettings.value"
       @replace="imports.replace"
       @undo="imports.undo"
       @close="imports.close"

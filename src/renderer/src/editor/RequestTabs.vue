@@ -7,7 +7,6 @@ import type { Draft } from './draft/draft.ts'
 import { jsonFault, looksLikeJson } from './fields/json-text.ts'
 import { queryPairs, withQuery } from './fields/pairs.ts'
 import PairTable from './fields/PairTable.vue'
-import { followStepName } from './step-code/code-edits.ts'
 import StepTab from './steps/StepTab.vue'
 import TabbedPane from './fields/TabbedPane.vue'
 import { firstTab, pathsOfTab, tabsOf, type TabName } from './draft/tabs.ts'
@@ -134,12 +133,7 @@ function countOf(entries: readonly unknown[]): string {
         <ResponseTab :request="draft.request"><HoldFields :form="draft.workload" :step="draft.step" /></ResponseTab>
       </template>
       <template #step>
-        <StepTab
-          v-if="draft.workload.stepwise"
-          :form="draft.workload"
-          :index="draft.selected"
-          @renaming="followStepName(draft.form, draft.scenario, draft.step, $event)"
-        />
+        <StepTab v-if="draft.workload.stepwise" :form="draft.workload" :index="draft.selected" />
         <StepOptions :step="draft.step" :index="draft.selected" />
       </template>
       <template #message>

@@ -30,7 +30,14 @@ const path = computed(() => `task.${joinPath('scenarios', name.value)}`)
     </LabelledControl>
     <LabelledControl v-for="list in lists" :key="list" :label="t(`${list}.title`)">
       <DrawTable v-if="list === 'draw'" v-model="draft.scenario.draw" :path="`${path}.draw`" />
-      <PairTable v-else v-model="draft.scenario[list]" :path="`${path}.${list}`" plain :name-label="t('vars.name')" />
+      <PairTable
+        v-else
+        v-model="draft.scenario[list]"
+        :path="`${path}.${list}`"
+        plain
+        names
+        :name-label="t('vars.name')"
+      />
     </LabelledControl>
   </section>
 </template>

@@ -103,8 +103,9 @@ const [NONE, BESIDE_LABEL, IN_LABEL, AT_START, WHOLE_LABEL] = [0, 1, 2, 3, 4]
 
 function rankOf({ label, detail, words: further = '' }: PaletteEntry, words: readonly string[]): number {
   const name = label.toLowerCase()
-  if (words.every((word) => name.includes(word)))
-    return name === words.join(' ') ? WHOLE_LABEL : name.startsWith(words[0] ?? '') ? AT_START : IN_LABEL
+  // A tab has the name of its row in front: `Task: YAML`.
+  if (name === words.join(' ') || name.endsWith(`: ${words.join(' ')}`)) return WHOLE_LABEL
+  if (words.every((word) => name.includes(word))) return name.startsWith(words[0] ?? '') ? AT_START : IN_LABEL
   const text = `${name} ${detail} ${further}`.toLowerCase()
   return words.every((word) => text.includes(word)) ? BESIDE_LABEL : NONE
 }

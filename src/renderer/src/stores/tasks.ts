@@ -5,15 +5,11 @@ import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { useBridge } from './bridge.ts'
 import { useEnvironments } from './environments.ts'
-import { useNotices } from './notices.ts'
 import type { ProjectView } from '../../../shared/contract/project.ts'
 import { createReads } from './reads.ts'
 import { reloadOnce } from './reload-once.ts'
 
 const LIVE: ReadonlySet<TaskStatus> = new Set(['pending-run', 'running', 'pending-rate-change', 'pending-stop'])
-
-/** Number of Postman environments kept. The newest come first and take precedence. */
-const MAX_ENVIRONMENTS = 5
 
 /** An imported task. The source `text` is kept if the user can still choose among its requests or servers. */
 /** The folder of a collection: its path in the desktop app, or its files in a browser. */
@@ -26,6 +22,8 @@ export interface Pasted extends Imported {
   path?: string
   /** The id of the task that the user has chosen to update with this import. */
   updates?: string
+  /** The index of the step into whose URL it was pasted. */
+  step?: number
   /** The Postman environments that were used for the import. */
   environments?: string[]
   /** The lines `name=value` that the user has entered for the import. */
@@ -50,17 +48,6 @@ export const useTasks = defineStore('tasks', () => {
   const reload = reloadOnce(load)
   /** A task that was pasted outside an editor. The next editor imports it. */
   const pasted = shallowRef<Pasted | null>(null)
-  /**
-   * Postman environments opened in this window, kept for collections that are opened later. `collection` is the last
-   * collection, kept for environments that are opened later.
-   */
-  const environments = shallowRef<string[]>([])
-  function keepEnvironments(opened: readonly string[]): void {
-    void importEnvironments(opened.filter((one) => !environments.value.includes(one)))
-    const others = environments.value.filter((one) => !opened.includes(one))
-    environments.value = [...opened, ...others].slice(0, MAX_ENVIRONMENTS)
-  }
-  const collection = shallowRef<string | null>(null)
   const running = computed(() => rows.value.filter((row) => isLive(row.task)))
   const resting = computed(() => rows.value.filter((row) => !isLive(row.task)).sort((a, b) => usedAt(b) - usedAt(a)))
 
@@ -75,9 +62,6 @@ export const useTasks = defineStore('tasks', () => {
     running,
     resting,
     pasted,
-    environments,
-    keepEnvironments,
-    collection,
     load,
     listen: () => bridge.on('task:changed', reload),
     start,
@@ -103,12 +87,6 @@ export const useTasks = defineStore('tasks', () => {
       }),
   }
 })
-
-/** Adds Postman environments to the user's own. Globals belong to no environment. */
-async function importEnvironments(texts: readonly string[]): Promise<void> {
-  for (const text of texts.filter((one) => !/"_postman_variable_scope"\s*:\s*"globals"/.test(one)))
-    await useEnvironments().importPostman(text).catch(useNotices().showError)
-}
 
 function createList() {
   const bridge = useBridge()

@@ -12,9 +12,19 @@ export function maskAllValues(values: Record<string, string>): Record<string, st
   return ofEach(values, () => MASK)
 }
 
-/** Replaces each mask by the stored value with the same name. */
+/** Replaces each mask by the stored value with the same name, or with the name that it had before it was renamed. */
 export function unmaskedValues(values: Plain, stored: Plain = {}): Plain {
-  return ofEach(values, (value, name) => (isMask(value) && Object.hasOwn(stored, name) ? stored[name] : value))
+  return ofEach(values, (value, name) => {
+    const known = isMask(value)
+      ? [formerName(value) ?? name, name].find((one) => Object.hasOwn(stored, one))
+      : undefined
+    return known === undefined ? value : stored[known]
+  })
+}
+
+/** The inverse of `renamedMask`. */
+function formerName(value: unknown): string | undefined {
+  return typeof value === 'string' && value.startsWith(`${MASK}(`) ? /\(([\w-]+)\)$/.exec(value)?.[1] : undefined
 }
 
 /** Returns the paths of the masked values. @param at the path of `values` in the task. */
@@ -26,6 +36,6 @@ export function objectOf(value: unknown): Plain | null {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Plain) : null
 }
 
-function isMask(value: unknown): boolean {
-  return value === MASK || value === MASKED_FILE
+export function isMask(value: unknown): boolean {
+  return value === MASK || value === MASKED_FILE || formerName(value) !== undefined
 }

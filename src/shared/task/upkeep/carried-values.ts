@@ -155,7 +155,7 @@ class Carrier {
 
 /** A file is the same, whatever its name and whichever of its figures are known. */
 function hasSameRows(one: DataSpec, other: DataSpec): boolean {
-  const rows = ({ content, hash, csv, jsonl, mode, columns, reuse }: DataSpec): unknown[] => [
+  const rows = ({ content, hash, csv, jsonl, mode = 'sequential', columns, reuse }: DataSpec): unknown[] => [
     content ?? hash ?? csv ?? jsonl,
     content?.includes(MASK) === true ? hash : null,
     mode,

@@ -32,7 +32,7 @@ export function userRowWarnings({ data = {} }: TaskSpec, workloads: readonly Tas
     const withLogin = workloads.filter((spec) => isReadAtLogin(spec, name))
     if (file.mode === 'user' ? file.reuse !== true : withLogin.length === 0) return []
     const { rows } = file
-    const mode = mayHaveUserRows(file) ? 'user' : file.mode
+    const mode = mayHaveUserRows(file) ? 'user' : (file.mode ?? 'sequential')
     const ofMode = (message: Text): Problem[] => [problem(`${dataPath(name)}.mode`, message, msg('data.useUserMode'))]
     if (mode !== 'user' && rows !== 1 && withLogin.some((spec) => isReadInIterations(spec, name)))
       return ofMode(msg('data.mixesAccounts', { name, mode }))

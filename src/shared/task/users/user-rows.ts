@@ -22,7 +22,7 @@ export function lastingUsers(load: LoadSpec): number {
 }
 
 /** With `auto`, that shows only when a login reads the file. */
-export function mayHaveUserRows({ mode }: Pick<DataSpec, 'mode'>): boolean {
+export function mayHaveUserRows({ mode }: { mode?: DataSpec['mode'] }): boolean {
   return mode === 'user' || mode === 'auto'
 }
 

@@ -250,7 +250,7 @@ function actionProblems(spec: TaskSpec, known: KnownNames): Problem[] {
     const { rowOf: name, count } = action
     const isTaken =
       loopData(flow).includes(name) || countersIn(flow).some((one) => one.rowOf === name && one.count !== count)
-    return data[name]?.mode === 'sequential' && !isTaken
+    return Object.hasOwn(data, name) && (data[name]!.mode ?? 'sequential') === 'sequential' && !isTaken
       ? []
       : [problem(`${path}.rowOf`, flowMsg('count.dataInvalid', { name }), flowMsg('count.chooseData'))]
   })

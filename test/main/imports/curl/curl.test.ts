@@ -55,6 +55,11 @@ describe('a cURL command', () => {
       { body: 'a=1&b=2&a=3', headers: form },
     ],
     ['a form that is not UTF-8', 'curl http://x -d a=%ff', { body: 'a=%ff', headers: form }],
+    [
+      'braces that are no variable',
+      "curl http://x -d 'a={{name}}&b={{seq}}'",
+      { body: "a={{'{{'}}name}}&b={{seq}}", headers: form },
+    ],
     ['form fields with variables', "curl http://x -d 'a={{seq}}'", { body: 'a={{seq}}', headers: form }],
     [
       'form fields with another content type',

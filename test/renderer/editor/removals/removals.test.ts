@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
+import { rename } from '../../../../src/renderer/src/editor/names/rename.ts'
 import { nextTick } from 'vue'
 import { createEditHistory, snapshotOf } from '../../../../src/renderer/src/editor/draft/form-history.ts'
 import { applyThreshold, watchRemovals, wayBack } from '../../../../src/renderer/src/editor/removals/removals.ts'
 import { addScenario } from '../../../../src/renderer/src/editor/scenarios/scenario-form.ts'
 import { importInto, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
-import { renameTransaction } from '../../../../src/renderer/src/editor/tree/node-edits.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { logInOnce } from '../../../../src/shared/task/upkeep/login-once.ts'
 import { editedTree, load, step } from '../tree/edited-tree.ts'
@@ -65,7 +65,7 @@ test('a successor gets the threshold by its name or by choice, and a step of the
   await after(at('transaction').remove())
   expect(await after(at('open').paste())).toEqual(['Save: p95<300ms?', 'body contains "saved"?'])
   await after(wayBack(form, form.removed![1]!))
-  expect(await after(() => renameTransaction(form, row('transaction').node, 'Save'))).toEqual([])
+  expect(await after(() => rename(form, row('transaction').node, 'Save'))).toEqual([])
   expect(saved()).toMatchObject({ steps: TASK.steps, thresholds: ['errors<1%', 'Save: p95<300ms'] })
   await after(at('transaction').unwrap())
   await after(() => applyThreshold(form, form.removed![0]!, { name: 'save' }))
@@ -104,7 +104,7 @@ test('a threshold that passes from a login to its step is not lost', async () =>
 test('moving, renaming, typing and the button of a row lose nothing', async () => {
   const { at, row, after, form } = watched(MONITORED)
   for (const edit of [
-    () => renameTransaction(form, row('transaction').node, 'Store'),
+    () => rename(form, row('transaction').node, 'Store'),
     () => (form.thresholds[0]!.metric = 'Store: p99'),
     () => form.thresholds.pop(),
     () => form.monitors.pop(),

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
+import { rename } from '../../../../src/renderer/src/editor/names/rename.ts'
 import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft/draft-storage.ts'
 import {
   addScenario,
   awaitableBy,
   insertScenario,
   removeScenario,
-  renameScenario,
 } from '../../../../src/renderer/src/editor/scenarios/scenario-form.ts'
 import { createSelection } from '../../../../src/renderer/src/editor/draft/tabs.ts'
 import { importInto, specInput, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
@@ -79,7 +79,7 @@ test('names copies differently, and renames a scenario in the thresholds of the 
   const form = taskForm(SHOP)
   expect(insertScenario(form, 1, form.scenarios[0]!)).toBe(1)
   expect(form.scenarios.map(({ name }) => name)).toEqual(['browse', 'browse 2', 'buy now', 'chat'])
-  renameScenario(form, 0, 'look around')
+  rename(form, form.scenarios[0]!, 'look around')
   expect(Object.keys(scenariosOf(form)!)).toContain('look around')
   expect(requireTaskSpec(specInput(form)).thresholds).toEqual(['errors<1%', '"look around": p99<300ms'])
 })
@@ -176,7 +176,7 @@ test('a scenario keeps waiting when the other is renamed or removed, and cannot 
   )
   const afters = () => Object.values(requireTaskSpec(specInput(form)).scenarios!).map((one) => one.load.after)
   expect(form.scenarios.map((one) => awaitableBy(form, one))).toEqual([[], ['a'], ['a', 'b']])
-  renameScenario(form, 0, 'first')
+  rename(form, form.scenarios[0]!, 'first')
   expect(afters()).toEqual([undefined, ['first'], ['b']])
   removeScenario(form, 1)
   expect(afters()).toEqual([undefined, ['first']])

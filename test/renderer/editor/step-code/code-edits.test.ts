@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import { rename } from '../../../../src/renderer/src/editor/names/rename.ts'
 import { createEditHistory } from '../../../../src/renderer/src/editor/draft/form-history.ts'
 import {
   addGroup,
-  followStepName,
   hasOwnCode,
   removeGroup,
   renameGroup,
@@ -10,7 +10,6 @@ import {
   setScript,
   setVariables,
 } from '../../../../src/renderer/src/editor/step-code/code-edits.ts'
-import { renameStep } from '../../../../src/renderer/src/editor/steps/step-form.ts'
 import { importInto } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { hasStepCode } from '../../../../src/shared/task/code.ts'
 import { editedTree, load, step } from '../tree/edited-tree.ts'
@@ -116,8 +115,7 @@ test('setNextRequest still finds a step that is renamed', () => {
     [0, "it's on"],
     [1, 'Other'],
   ] as const) {
-    followStepName(form, undefined, form.steps[index]!, name)
-    renameStep(form, index, name)
+    rename(form, form.steps[index]!, name)
   }
   expect(saved().steps).toMatchObject([
     { after: after.replace('poll', "it\\'s on") },

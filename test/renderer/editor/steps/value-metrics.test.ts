@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest'
+import { rename } from '../../../../src/renderer/src/editor/names/rename.ts'
 import { nextTick } from 'vue'
 import { FIGURES, setMetric } from '../../../../src/renderer/src/editor/checks/threshold-choices.ts'
 import { newThreshold, thresholdText } from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
 import { snapshotOf } from '../../../../src/renderer/src/editor/draft/form-history.ts'
 import { watchRemovals } from '../../../../src/renderer/src/editor/removals/removals.ts'
 import { metricScopes } from '../../../../src/renderer/src/editor/metric-scopes.ts'
-import { removeValue, renameValue } from '../../../../src/renderer/src/editor/steps/value-metrics.ts'
+import { removeValue } from '../../../../src/renderer/src/editor/steps/value-metrics.ts'
 import { OWN_METRIC_TYPES } from '../../../../src/shared/task/metric-types.ts'
 import { editedTree, load, step } from '../tree/edited-tree.ts'
 
@@ -21,7 +22,7 @@ function watched(task: object) {
 
 test('a metric and its threshold follow the name of their value, also through names that are empty or taken', async () => {
   const { form, saved, removed } = watched(TASK)
-  for (const name of ['d', '', 'id', 'open', 'opened']) renameValue(form, form.steps[1]!.extract[0]!, name)
+  for (const name of ['d', '', 'id', 'open', 'opened']) rename(form, form.steps[1]!.extract[0]!, name)
   expect(await removed()).toEqual([])
   expect(saved().steps![1]!.metrics).toEqual({ opened: 'time' })
   expect(saved().thresholds).toEqual(['opened: p95<50ms', 'open: p95<1s'])
@@ -30,7 +31,7 @@ test('a metric and its threshold follow the name of their value, also through na
 test('a threshold of the task stays with the other scenario that records the same name', () => {
   const own = { load, steps: [measuring], thresholds: ['db: max<1s'] }
   const { form, saved } = editedTree({ scenarios: { a: own, b: own }, thresholds: ['db: p95<50ms'] })
-  renameValue(form, form.scenarios[0]!.steps[0]!.extract[0]!, 'sql')
+  rename(form, form.scenarios[0]!.steps[0]!.extract[0]!, 'sql')
   expect(saved()).toMatchObject({
     thresholds: ['db: p95<50ms'],
     scenarios: { a: { thresholds: ['sql: max<1s'] }, b: { thresholds: ['db: max<1s'] } },

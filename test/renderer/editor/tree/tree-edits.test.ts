@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
+import { rename } from '../../../../src/renderer/src/editor/names/rename.ts'
 import { nextTick } from 'vue'
 import { createEditHistory } from '../../../../src/renderer/src/editor/draft/form-history.ts'
 import { BLOCKS, allNodes, stepsOf } from '../../../../src/renderer/src/editor/steps/flow-form.ts'
-import { renameStep } from '../../../../src/renderer/src/editor/steps/step-form.ts'
 import { setOnce } from '../../../../src/renderer/src/editor/steps/step-order.ts'
 import { specInput } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { navigate } from '../../../../src/renderer/src/editor/tree/tree-input.ts'
-import { canHold, renameTransaction } from '../../../../src/renderer/src/editor/tree/node-edits.ts'
+import { canHold } from '../../../../src/renderer/src/editor/tree/node-edits.ts'
 import { TreeEdits } from '../../../../src/renderer/src/editor/tree/tree-edits.ts'
 import { rowFinder } from '../../../../src/renderer/src/editor/tree/tree-rows.ts'
 import { seededRandom } from '../../../../src/main/engine/request/random-values.ts'
@@ -164,13 +164,13 @@ describe('the tree of a task', () => {
   test('keeps a step in all its places while its name is typed', () => {
     const { at, form, saved } = editedTree(PLAIN)
     at('a').useAgain()!()
-    for (const name of ['', 'b', 'buy']) renameStep(form, 0, name)
+    for (const name of ['', 'b', 'buy']) rename(form, form.steps[0]!, name)
     expect(saved().flow).toEqual(['buy', 'buy', 'b', 'c'])
   })
 
   test('renames and removes thresholds with their transaction or step', () => {
     const { at, row, form, saved } = editedTree(BUY)
-    for (const name of ['', 'till']) renameTransaction(form, row('transaction').node, name)
+    for (const name of ['', 'till']) rename(form, row('transaction').node, name)
     at('if').remove()!()
     expect(saved().thresholds).toEqual(['till: p95<200ms'])
   })

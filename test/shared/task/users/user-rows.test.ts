@@ -31,7 +31,7 @@ describe('the mode of a data file', () => {
         steps: [{ once: 'user', request: { url: 'http://shop.test/{{draw.who}}' } }, PLAIN],
       },
     ],
-    ['sequential', 'only other steps read it', { steps: [{ ...PLAIN, once: 'user' }, READS] }],
+    [undefined, 'only other steps read it', { steps: [{ ...PLAIN, once: 'user' }, READS] }],
   ])('is %s by default if %s', (mode, _, task) => {
     expect(parsed({}, task)).toEqual({ mode, said: [] })
   })

@@ -8,6 +8,7 @@ import type {
   VariableScope,
 } from '../../../../shared/task/code.ts'
 import { deepCopy } from '../fields/deep-copy.ts'
+import { byName } from '../fields/pairs.ts'
 
 /** The code of a task or scenario as the editor holds it. A scenario has from the task each field that it lacks. */
 export interface CodeForm extends Omit<CodeSpec, 'variables'> {
@@ -60,7 +61,7 @@ export function codeInput(form: CodeForm, inherited: CodeForm = {}): { code?: Co
 }
 
 function valuesOf(rows: readonly VariableRow[]): Record<string, InitialValue> {
-  return Object.fromEntries(rows.filter(({ name }) => name !== '').map((row) => [row.name, initialValue(row)]))
+  return byName(rows.filter(({ name }) => name !== '').map((row) => [row.name, initialValue(row)]))
 }
 
 function initialValue({ value, type }: VariableRow): InitialValue {

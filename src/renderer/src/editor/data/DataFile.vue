@@ -9,6 +9,7 @@ import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FieldFrame from '../../components/FieldFrame.vue'
 import IconButton from '../../components/IconButton.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
+import SwitchField from '../../components/SwitchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import TextField from '../fields/TextField.vue'
@@ -16,6 +17,7 @@ import VariableName from '../fields/VariableName.vue'
 import { canDecode, canReread, reread, rewrite } from './attached-files.ts'
 import { isUnread, MODES, previewRows, type Chosen, type DataRow } from './data-form.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
+import { useRename } from '../names/use-rename.ts'
 import EncodingSelect from './EncodingSelect.vue'
 import NewRow from './NewRow.vue'
 import RowUse from './RowUse.vue'
@@ -30,6 +32,7 @@ const props = defineProps<{
 defineEmits<{ remove: [] }>()
 const { t, messageText, fieldText } = useText()
 const { problemAt, touch } = useFieldProblems()
+const rename = useRename()
 const PREVIEW_ROWS = 50
 /** Size of the largest file whose rows can be edited here, in characters. */
 const MAX_EDITED = 100_000
@@ -91,6 +94,12 @@ const firstRow = computed<'names' | 'values'>({
     ),
 })
 
+/** Rows that are stored in the task have no switch, so it stays only while their file can be read again. */
+const canTrim = computed(() => isCsv.value && (props.row.content === null || canReread(props.row)))
+function trim(isOn: boolean): void {
+  if (props.row.content !== null) readAgain({ trim: isOn })
+  if (problem.value === '') props.row.trim = isOn
+}
 function nameColumns(event: Event): void {
   readAgain({ columns: (event.target as HTMLInputElement).value.split(',').map((column) => column.trim()) })
 }
@@ -140,7 +149,14 @@ const BRACES = '{{'
       <IconButton icon="close" :label="t('data.remove', { name: row.name })" @click="$emit('remove')" />
     </header>
     <div class="fields">
-      <TextField v-model="row.name" mono bare :path="row.waiting ? `${path}.name` : path" :label="t('data.name')" />
+      <TextField
+        :model-value="row.name"
+        mono
+        bare
+        :path="row.waiting ? `${path}.name` : path"
+        :label="t('data.name')"
+        @update:model-value="rename(row, $event)"
+      />
       <LabelledControl :label="t('data.mode')">
         <ChoiceSelect v-model="row.mode" :options="modes" :label="t('data.mode')" data-testid="data-mode" />
       </LabelledControl>
@@ -174,7 +190,9 @@ const BRACES = '{{'
         />
       </FieldFrame>
     </div>
-    <RowUse :row="row" @click="touch(path)" />
+    <RowUse :row="row" @click="touch(path)">
+      <SwitchField v-if="canTrim" :model-value="row.trim === true" :label="t('data.trim')" @update:model-value="trim" />
+    </RowUse>
     <p class="dim">
       {{ t(`data.note.${row.mode}`)
       }}<template v-if="row.content === null && !hasEncoding && !row.waiting">

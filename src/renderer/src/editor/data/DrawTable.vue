@@ -21,7 +21,7 @@ function choose(index: number, time: 'iterations' | 'user'): void {
 </script>
 
 <template>
-  <PairTable v-slot="{ index }" v-model="rows" :path="path" plain :name-label="t('vars.name')">
+  <PairTable v-slot="{ index }" v-model="rows" :path="path" plain names :name-label="t('vars.name')">
     <ChoiceSelect
       :model-value="rows[index]?.once ?? 'iterations'"
       :options="times"

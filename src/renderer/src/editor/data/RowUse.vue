@@ -13,6 +13,7 @@ const isPerUser = computed({
   set: (on) => (props.row.mode = on ? 'user' : 'sequential'),
 })
 const reuses = computed({ get: () => props.row.reuse === true, set: (on) => (props.row.reuse = on) })
+const casts = computed({ get: () => props.row.cast === true, set: (on) => (props.row.cast = on) })
 /** Stored secrets arrive masked, and are never shown again. */
 const isMasked = computed(() => props.row.content?.includes(MASK) === true)
 </script>
@@ -21,6 +22,8 @@ const isMasked = computed(() => props.row.content?.includes(MASK) === true)
   <div class="use">
     <SwitchField v-model="isPerUser" :label="t('accounts.title')" />
     <SwitchField v-if="isPerUser" v-model="reuses" :label="t('accounts.reuse')" />
+    <SwitchField v-if="row.format === 'csv'" v-model="casts" :label="t('data.cast')" />
+    <slot />
     <div v-if="row.columns.length > 0" class="secret" role="group" :aria-label="t('data.secret')">
       <span class="dim">{{ t('data.secret') }}</span>
       <label v-for="column in row.columns" :key="column"

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, useTemplateRef } from 'vue'
+import { joinPath } from '../../../../shared/plain-input.ts'
 import { variablesOf } from '../../../../shared/task/expressions/template-text.ts'
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
@@ -7,6 +8,7 @@ import type { Pair } from '../fields/pairs.ts'
 import PairTable from '../fields/PairTable.vue'
 import SecretField from '../fields/SecretField.vue'
 import SectionTitle from '../fields/SectionTitle.vue'
+import { useRename } from '../names/use-rename.ts'
 import type { DrawRow } from './draw-form.ts'
 import DrawTable from './DrawTable.vue'
 
@@ -18,6 +20,7 @@ const props = defineProps<{ env: Pair[]; usedIn: unknown }>()
 const vars = defineModel<Pair[]>('vars', { required: true })
 const draw = defineModel<DrawRow[]>('draw', { required: true })
 const { t } = useText()
+const rename = useRename()
 const EXAMPLE = '{{int 1 500}}'
 const newName = ref('')
 const secrets = useTemplateRef<HTMLElement>('secrets')
@@ -55,7 +58,7 @@ function confirmName(event: Event): void {
   <div class="variables">
     <section>
       <SectionTitle :title="t('vars.title')" :note="t('vars.note')" />
-      <PairTable v-model="vars" path="vars" plain :name-label="t('vars.name')" />
+      <PairTable v-model="vars" path="vars" plain names :name-label="t('vars.name')" />
     </section>
     <section>
       <SectionTitle :title="t('draw.title')" :note="t('draw.note', { example: EXAMPLE })" />
@@ -63,13 +66,21 @@ function confirmName(event: Event): void {
     </section>
     <section ref="secrets">
       <SectionTitle :title="t('env.title')" :note="t('env.note')" />
-      <div v-for="(row, i) in env" :key="row.name" class="secret">
-        <span class="mono truncate" :title="row.name">{{ row.name }}</span>
+      <div v-for="(row, i) in env" :key="i" class="secret">
+        <input
+          :value="row.name"
+          class="text-box mono"
+          type="text"
+          spellcheck="false"
+          autocomplete="off"
+          :aria-label="t('env.name', { number: i + 1 })"
+          @input="rename(row, ($event.target as HTMLInputElement).value)"
+        />
         <SecretField
           v-model="row.value"
           hide-label
           removable
-          :path="`env.${row.name}`"
+          :path="joinPath('env', row.name.trim())"
           :label="t('env.valueOf', { name: row.name })"
         />
         <IconButton icon="close" :label="t('editor.remove')" @click="env.splice(i, 1)" />
@@ -117,7 +128,7 @@ section + section {
   display: grid;
   grid-template-columns: minmax(120px, 32%) minmax(0, 1fr) 28px;
   gap: 8px;
-  align-items: center;
+  align-items: start;
 }
 .secret > span {
   padding-left: 10px;

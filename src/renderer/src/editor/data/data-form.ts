@@ -4,6 +4,7 @@ import { dataPath, memberOf, objectOf, readDataBytes, textOfValue } from '../../
 import { MASK } from '../../../../shared/task/secrets/mask-spec.ts'
 import type { Problem } from '../../../../shared/errors.ts'
 import type { DataSpec } from '../../../../shared/task/task.ts'
+import { byName } from '../fields/pairs.ts'
 
 /** One data file of the task. Without `content`, the file must exist on every node at the path that the task gives. */
 export interface DataRow {
@@ -11,7 +12,7 @@ export interface DataRow {
   format: 'csv' | 'jsonl'
   /** File name or path. */
   file: string
-  mode: DataSpec['mode']
+  mode: NonNullable<DataSpec['mode']>
   reuse?: boolean | undefined
   delimiter: Delimiter | null
   loose?: DataSpec['loose']
@@ -56,7 +57,7 @@ export function dataRows(data: Record<string, DataSpec> | undefined): DataRow[] 
     name,
     format: spec.jsonl === undefined ? 'csv' : 'jsonl',
     file: spec.jsonl ?? spec.csv ?? '',
-    mode: spec.mode,
+    mode: spec.mode ?? 'auto',
     reuse: spec.reuse,
     delimiter: spec.delimiter ?? null,
     loose: spec.loose,
@@ -81,50 +82,29 @@ export function dataRows(data: Record<string, DataSpec> | undefined): DataRow[] 
  */
 export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | undefined {
   if (rows.length === 0) return undefined
-  return Object.fromEntries(
-    rows.map(
-      ({
-        name,
-        format,
-        file,
-        mode,
-        reuse,
-        delimiter,
-        loose,
-        trim,
-        cast,
-        encoding,
-        columns,
-        header,
-        secret,
-        rows: count,
-        bytes,
-        hash,
-        content,
-        files,
-      }) => [
-        name,
-        {
-          [format]: file,
-          ...(mode === 'auto' ? {} : { mode }),
-          ...(reuse === undefined ? {} : { reuse }),
-          ...(delimiter === null ? {} : { delimiter }),
-          ...(loose && content === null && { loose }),
-          ...(trim !== undefined && content === null && { trim }),
-          ...(cast && { cast }),
-          ...(encoding === null ? {} : { encoding }),
-          ...(columns.length === 0 ? {} : { columns }),
-          ...(count === 0 ? {} : { rows: count }),
-          ...(header === null ? {} : { header }),
-          ...(secret.length === 0 ? {} : { secret }),
-          ...(bytes === null ? {} : { bytes }),
-          ...(hash === null ? {} : { hash }),
-          ...(content === null ? {} : { content }),
-          ...(files && { files }),
-        },
-      ],
-    ),
-  )
+  return byName(rows.map((row) => [row.name, fileInput(row)]))
+}
+
+function fileInput({ format, file, mode, loose, trim, cast, columns, rows, secret, ...row }: DataRow): object {
+  const { reuse, delimiter, encoding, header, bytes, hash, content, files } = row
+  const fields = {
+    [format]: file,
+    mode: mode === 'auto' ? null : mode,
+    reuse,
+    delimiter,
+    ...(content === null && { loose, trim }),
+    cast: cast || null,
+    encoding,
+    columns: columns.length === 0 ? null : columns,
+    rows: rows || null,
+    header,
+    secret: secret.length === 0 ? null : secret,
+    bytes,
+    hash,
+    content,
+    files,
+  }
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null && value !== undefined))
 }
 
 /** Options for reading a file. Its layout is detected where they are missing. */
@@ -160,7 +140,7 @@ export function readFileRow(file: string, bytes: Uint8Array, taken: readonly str
 
 /** The row for a file that cannot be read before the user has chosen its encoding. */
 export function unreadRow(file: string, bytes: Uint8Array, taken: readonly string[]): DataRow {
-  return dataRows({ [freeName(file, taken)]: { [formatOf(file, bytes, {})]: file, mode: 'auto' } })[0]!
+  return dataRows({ [freeName(file, taken)]: { [formatOf(file, bytes, {})]: file } })[0]!
 }
 
 export function isUnread({ content, rows }: DataRow): boolean {

@@ -1,5 +1,5 @@
 import type { DrawSpec } from '../../../../shared/task/draw.ts'
-import type { Pair } from '../fields/pairs.ts'
+import { byName, type Pair } from '../fields/pairs.ts'
 
 /** A name and the template of its value. By default it is drawn in each iteration. */
 export interface DrawRow extends Pair {
@@ -17,5 +17,5 @@ export function drawInput(rows: readonly DrawRow[]): { draw?: DrawSpec } {
   const entries = rows
     .filter(({ name, value }) => name.trim() !== '' || value !== '')
     .map(({ name, value, once }) => [name.trim(), once === undefined ? value : { value, once }] as const)
-  return entries.length === 0 ? {} : { draw: Object.fromEntries(entries) }
+  return entries.length === 0 ? {} : { draw: byName(entries) }
 }

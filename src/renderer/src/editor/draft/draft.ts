@@ -1,6 +1,5 @@
 import { computed, reactive } from 'vue'
-import { problem, type Problem } from '../../../../shared/errors.ts'
-import { msg } from '../../../../shared/messages/en/task.ts'
+import type { Problem } from '../../../../shared/errors.ts'
 import { joinPath } from '../../../../shared/plain-input.ts'
 import { parseTaskSpec } from '../../../../shared/task/schema/task-schema.ts'
 import type { LoadSpec, ParseResult, TaskSpec, ScenarioSpec } from '../../../../shared/task/task.ts'
@@ -8,7 +7,7 @@ import { createAutosave } from './autosave.ts'
 import { waitingProblems } from '../data/data-form.ts'
 import { createFieldProblems } from '../fields/field-problems.ts'
 import { fieldPath, loadInput, type LoadForm } from '../load/load-form.ts'
-import { repeatedName } from '../scenarios/scenario-form.ts'
+import { repeatedNames } from '../names/name-lists.ts'
 import { createSelection } from './tabs.ts'
 import { emptyForm, importInto, specInput, type TaskForm } from './task-form.ts'
 import { parseWrittenTask } from '../../../../shared/environments/written-task.ts'
@@ -44,7 +43,7 @@ export function createDraft() {
     return name === undefined ? task : (task?.scenarios?.[name] ?? null)
   })
   /** Shown at once. Only the store knows whether it has the values behind a mask. */
-  const refused = computed((): Problem[] => [...waitingProblems(form), ...(autosave.saveError.value?.problems ?? [])])
+  const refused = computed((): Problem[] => [...formProblems(form), ...(autosave.saveError.value?.problems ?? [])])
   const fields = createFieldProblems(problems, warnings, selection.taskPath, refused)
   const decided = computed(() => (removals.undecided.value.length === 0 ? spec.value : null))
   const autosave = createAutosave(form, decided, (isSame) => {
@@ -63,6 +62,7 @@ export function createDraft() {
     const { place, page, selectScenario } = selection
     page.value = waitingProblems(form).length > 0 ? 'data' : 'request'
     selectScenario(place.value)
+    selection.selected.value = imported.step ?? 0
     autosave.keepDraft()
     return () => {
       Object.assign(form, before)
@@ -74,27 +74,15 @@ export function createDraft() {
   return reactive({ ...selection, ...fields, ...autosave, form, spec, load, visit, problems, warnings, removals, fill })
 }
 
-/**
- * Parses the form. Duplicate scenario names are detected here, because the parser gets the names as object keys and
- * would never see a duplicate.
- */
 function parseForm(form: TaskForm): ParseResult<TaskSpec> {
-  const waiting = waitingProblems(form)
-  if (waiting.length > 0) return { ok: false, problems: waiting, warnings: [] }
-  const repeated = form.scenarios[repeatedName(form.scenarios)]
-  if (repeated === undefined) return parseWrittenTask(specInput(form), useEnvironments().all)
-  const name = JSON.stringify(repeated.name)
-  return {
-    ok: false,
-    problems: [
-      problem(
-        joinPath('scenarios', repeated.name.trim()),
-        msg('scenario.nameTwice', { one: name, other: name }),
-        msg('scenario.uniqueNames'),
-      ),
-    ],
-    warnings: [],
-  }
+  const problems = formProblems(form)
+  if (problems.length > 0) return { ok: false, problems, warnings: [] }
+  return parseWrittenTask(specInput(form), useEnvironments().all)
+}
+
+/** What the parser cannot see. */
+function formProblems(form: TaskForm): Problem[] {
+  return [...waitingProblems(form), ...repeatedNames(form)]
 }
 
 /** Maps a load path that the parser reports, for the task or a scenario, to the path of its form field. */

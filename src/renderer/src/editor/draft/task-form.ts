@@ -1,6 +1,5 @@
-import { watch } from 'vue'
+import { isSame } from '../../../../shared/plain-input.ts'
 import { MASK } from '../../../../shared/task/masking.ts'
-import { withNames } from '../../../../shared/task/monitors/monitor-names.ts'
 import { ownMetricsOf } from '../../../../shared/task/thresholds/own-metrics.ts'
 import type { Protocol } from '../../../../shared/task/protocol.ts'
 import { defaultTaskSpec } from '../../../../shared/task/schema/task-schema.ts'
@@ -9,7 +8,6 @@ import { TASK_SCHEMA, type ScenarioSpec, type TaskSpec, type TransportSpec } fro
 import { COPIED } from '../../composables/reimport.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 import { checkRow, checkText } from '../checks/check-form.ts'
-import type { SeriesParts } from '../checks/series-row.ts'
 import { thresholdRows, thresholdText } from '../checks/threshold-form.ts'
 import { codeForm, codeInput } from '../code/code-form.ts'
 import { withoutMasks, authForm, authInput, ownAuthForm, ownAuthInput } from '../connection/auth-form.ts'
@@ -17,7 +15,8 @@ import { attachWaiting } from '../data/attached-files.ts'
 import { dataInput, dataRows, type DataRow } from '../data/data-form.ts'
 import { drawInput, drawRows, type DrawRow } from '../data/draw-form.ts'
 import { filled } from '../fields/filled.ts'
-import { named, pairsOf, type Pair } from '../fields/pairs.ts'
+import { byName, named, pairsOf, type Pair } from '../fields/pairs.ts'
+import { fillStep, givenSettings, isCopied, withKnownVariables } from '../import/copied-requests.ts'
 import { loadForm, loadInput } from '../load/load-form.ts'
 import {
   monitorForm,
@@ -127,18 +126,13 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
 }
 
 /**
- * Fills the form from an import. A whole task replaces the form. For other imports, the format decides whether the
- * load, checks and thresholds are taken over: always from a k6 script, never from a cURL command, and from other
- * formats only if the task is new.
+ * Fills the form from an import. A whole task replaces the form, and copied requests replace the step into which they
+ * were pasted. Other files bring their load, checks and thresholds only if the task is new, or if they are from k6.
  * @param scenario the selected scenario. Imported requests go into it, unless the import has a script or scenarios.
  */
-export function importInto(
-  form: TaskForm,
-  { spec, format, whole, updates, beside = [] }: Pasted,
-  isNew: boolean,
-  scenario?: ScenarioForm,
-): void {
-  const imported = taskForm(spec)
+export function importInto(form: TaskForm, pasted: Pasted, isNew: boolean, scenario?: ScenarioForm): void {
+  const { spec, format, whole, updates, beside = [], step = 0 } = pasted
+  const imported = taskForm(isCopied(pasted) ? withKnownVariables(spec, form.data) : spec)
   attachWaiting(imported.data, beside)
   // In an update, masks stand for the secrets that are stored with the task.
   if (whole === true && updates !== undefined) return void Object.assign(form, imported)
@@ -151,50 +145,63 @@ export function importInto(
     })
     return
   }
-  const isIntoScenario = scenario !== undefined && imported.script === null && imported.scenarios.length === 0
+  const workload = scenario ?? form
+  const isIntoStep = isCopied(pasted) && workload.stepwise
+  if (isIntoStep) fillStep(workload, step, imported)
+  else replaceRequests(form, scenario, imported)
   // A command has only a request. Other files bring the code that belongs to their steps.
-  if (!COPIED.includes(format)) (isIntoScenario ? scenario : form).code = imported.code
-  form.imported = isIntoScenario ? withEarlierMarks(imported.imported, form.imported) : imported.imported
-  if (isIntoScenario) return importIntoScenario(form, scenario, imported)
-  const { script, auth, transport, scenarios, vars, env, draw, data, load, checks, thresholds, abortOnFail } = imported
-  Object.assign(form, requestsOf(imported), { script, auth, transport, scenarios, headers: imported.headers })
+  if (Object.keys(imported.code).length > 0) workload.code = imported.code
+  if (imported.script !== null || imported.scenarios.length > 0)
+    Object.assign(form, { script: imported.script, scenarios: imported.scenarios })
+  form.imported = isIntoStep || scenario ? withEarlierMarks(imported.imported, form.imported) : imported.imported
+  for (const list of VALUE_LISTS) {
+    const rows: { name: string }[] = form[list]
+    rows.push(...imported[list].filter(({ name }) => !rows.some((row) => row.name === name)))
+  }
   if (form.name.trim() === '') form.name = imported.name
   if (format === 'k6' || (format !== 'curl' && isNew)) {
-    Object.assign(form, { load, checks })
-    if (thresholds.length > 0) Object.assign(form, { thresholds, abortOnFail })
+    const { load, checks, thresholds, abortOnFail } = imported
+    Object.assign(form, { load, checks }, thresholds.length > 0 && { thresholds, abortOnFail })
   }
-  if (vars.length > 0) form.vars = vars
-  if (env.length > 0) form.env = env
-  if (draw.length > 0) form.draw = draw
-  if (data.length > 0) form.data = data
-  if (!COPIED.includes(format)) form.rateLimits = imported.rateLimits
   makeStepsForCode(form)
 }
 
-/** The other scenarios keep their gaps and made-up ids. */
-function withEarlierMarks(record: TaskForm['imported'], earlier: TaskForm['imported']): TaskForm['imported'] {
-  if (record == null || earlier?.leftOut === undefined) return record ?? earlier
-  const marks = new Map([...earlier.leftOut, ...(record.leftOut ?? [])].map((one) => [JSON.stringify(one), one]))
-  return { ...record, leftOut: [...marks.values()] }
+const VALUE_LISTS = ['vars', 'env', 'draw', 'data', 'rateLimits'] as const
+
+/** Whether an import takes nothing from a task but the request into which it is pasted. If not, it is a task of its own. */
+export function fitsInto(form: TaskForm, pasted: Pasted, scenario?: ScenarioForm): boolean {
+  if (isCopied(pasted)) return true
+  const { script, scenarios, ...imported } = taskForm(pasted.spec)
+  if (pasted.whole === true || script !== null || scenarios.length > 0 || (scenario ?? form).stepwise) return false
+  return VALUE_LISTS.every((list) =>
+    imported[list].every((added) => form[list].every((row) => row.name !== added.name || isSame(row, added))),
+  )
 }
 
-/** Imports into one scenario. Variables and data are merged with those of the task, which other scenarios may use. */
-function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: TaskForm): void {
-  const { auth, transport, headers } = imported
-  Object.assign(scenario, requestsOf(imported), { headers }, auth.type === 'none' ? {} : { auth })
-  const defaults = new Map(Object.entries(emptyForm().transport))
-  const settings = Object.entries(transport).filter(([name, value]) => value !== defaults.get(name))
+/** The settings that the import does not have stay as they are. */
+function replaceRequests(form: TaskForm, scenario: ScenarioForm | undefined, imported: TaskForm): void {
+  const [workload, { auth, transport, headers }] = [scenario ?? form, imported]
+  Object.assign(workload, requestsOf(imported), auth.type !== 'none' && { auth })
+  const names = new Set(headers.map(({ name }) => name.toLowerCase()))
+  workload.headers = [...workload.headers.filter(({ name }) => !names.has(name.toLowerCase())), ...headers]
+  const settings = givenSettings(transport)
   if (settings.length > 0)
-    scenario.transport = { ...(scenario.transport ?? form.transport), ...Object.fromEntries(settings) }
-  for (const key of ['vars', 'env', 'draw'] as const) form[key] = withRows(form[key], imported[key])
-  form.data = withRows(form.data, imported.data)
-  form.rateLimits = withRows(form.rateLimits, imported.rateLimits)
-  makeStepsForCode(form)
+    workload.transport = { ...(workload.transport ?? form.transport), ...Object.fromEntries(settings) }
 }
 
-/** Appends rows, replacing existing rows of the same name. */
-function withRows<Row extends { name: string }>(rows: readonly Row[], added: readonly Row[]): Row[] {
-  return [...new Map([...rows, ...added].map((row) => [row.name, row])).values()]
+/** The other requests keep their gaps and made-up ids, and run like the file that they came from. */
+function withEarlierMarks(record: TaskForm['imported'], earlier: TaskForm['imported']): TaskForm['imported'] {
+  if (record == null || earlier == null) return record ?? earlier
+  const marks = [...(earlier.leftOut ?? []), ...(record.leftOut ?? [])].map(
+    (one) => [JSON.stringify(one), one] as const,
+  )
+  const leftOut = [...new Map(marks).values()]
+  return {
+    ...earlier,
+    ...record,
+    ...(COPIED.includes(record.from) && { from: earlier.from }),
+    ...(leftOut.length > 0 && { leftOut }),
+  }
 }
 
 /** Returns the names that variables can refer to. This works even while the form is incomplete. */
@@ -203,13 +210,13 @@ export function variableNames(
   scenario?: ScenarioForm,
 ): Pick<TaskSpec, 'vars' | 'env' | 'draw' | 'data'> {
   const { env, data } = form
-  const vars = withRows(form.vars, scenario?.vars ?? [])
-  const draw = withRows(form.draw, scenario?.draw ?? [])
+  const vars = [...form.vars, ...(scenario?.vars ?? [])]
+  const draw = [...form.draw, ...(scenario?.draw ?? [])]
   return {
     vars: Object.fromEntries(vars.map(({ name, value }) => [name, value])),
     env: Object.fromEntries(env.map(({ name }) => [name, ''])),
     draw: Object.fromEntries(draw.map(({ name }) => [name, ''])),
-    data: Object.fromEntries(data.map(({ name, columns }) => [name, { mode: 'sequential', columns }])),
+    data: Object.fromEntries(data.map(({ name, columns }) => [name, { columns }])),
   }
 }
 
@@ -264,7 +271,7 @@ function scenariosInput(form: TaskForm): unknown {
   return {
     ...sharedInput(form, scenarios.every((scenario) => settingsProtocol(scenario) === 'tcp') ? 'tcp' : 'http'),
     transport: isShared ? sharedTransport(form) : {},
-    scenarios: Object.fromEntries(scenarios.map((scenario) => [scenario.name.trim(), scenarioInput(scenario, form)])),
+    scenarios: byName(scenarios.map((scenario) => [scenario.name.trim(), scenarioInput(scenario, form)])),
   }
 }
 
@@ -358,30 +365,4 @@ function transportInput(transport: TransportSpec, protocol: Protocol): Record<st
   if (protocol === 'http') return given
   const { protocol: _, follow: __, ...common } = given
   return common
-}
-
-/** Renames monitors in their thresholds. A monitor without a name is named after its URL, so that renames it too. */
-export function followMonitorNames(form: Pick<TaskForm, 'monitors' | 'thresholds'>): void {
-  // A name that is being typed can be that of another monitor for a moment, so each threshold remembers its monitor.
-  const owners = new WeakMap<SeriesParts, { monitor: MonitorForm | undefined; name: string }>()
-
-  function rename(names: Map<MonitorForm, string>, former: Map<MonitorForm, string>): void {
-    const hasOthers = names.size !== former.size || [...names.keys()].some((monitor) => !former.has(monitor))
-    for (const parts of form.thresholds.flatMap(({ monitored }) => monitored ?? [])) {
-      const known = owners.get(parts)
-      const monitor =
-        known?.name === parts.monitor ? known.monitor : [...former].find(([, name]) => name === parts.monitor)?.[0]
-      parts.monitor = (monitor && names.get(monitor)) ?? parts.monitor
-      if (hasOthers) owners.delete(parts)
-      else owners.set(parts, { monitor, name: parts.monitor })
-    }
-  }
-
-  // At once, so that Undo sees one edit.
-  watch(() => monitorNames(form.monitors), rename, { flush: 'sync' })
-}
-
-function monitorNames(monitors: readonly MonitorForm[]): Map<MonitorForm, string> {
-  const all = monitors.map((monitor) => ({ monitor, url: monitor.url, name: monitor.name.trim() || undefined }))
-  return new Map(withNames(all).map(({ monitor, name }) => [monitor, name]))
 }

@@ -1,8 +1,9 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, reactive } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
+import { useRename } from '../names/use-rename.ts'
 import { useFieldProblems } from './field-problems.ts'
 import type { Pair } from './pairs.ts'
 
@@ -10,17 +11,24 @@ import type { Pair } from './pairs.ts'
  * Names and values, one pair per row. The last row is always empty, for a new entry.
  * `plain`: values cannot contain variables.
  * `headers`: common header names and values are suggested.
+ * `names`: the task uses the rows by their names, so these uses follow a name.
  * The slot is a further field of each row.
  */
-const props = defineProps<{ path: string; nameLabel: string; plain?: boolean; headers?: boolean }>()
+const props = defineProps<{ path: string; nameLabel: string; plain?: boolean; headers?: boolean; names?: boolean }>()
 const rows = defineModel<Pair[]>({ required: true })
 const { problemsAt, warningAt, warningsAt, touch } = useFieldProblems()
 const { t, messageText } = useText()
+const rename = props.names ? useRename() : null
 const shown = computed(() => [...rows.value, { name: '', value: '' }])
 const problems = computed(() => problemsAt(props.path))
 const warnings = computed(() => warningsAt(props.path))
 
 function change(index: number, part: Partial<Pair>): void {
+  if (rename && part.name !== undefined) {
+    const row = rows.value[index] ?? reactive({ name: '', value: '' })
+    if (index === rows.value.length) rows.value = [...rows.value, row]
+    return rename(row, part.name)
+  }
   const next = shown.value.map((row, i) => (i === index ? { ...row, ...part } : row))
   rows.value = next.filter((row, i) => i < rows.value.length || row.name !== '' || row.value !== '')
 }

@@ -50,8 +50,15 @@ function encoded(written: string): string {
   return restore(encodeURIComponent(text).replaceAll('%7B', '{').replaceAll('%7D', '}'))
 }
 
+/** Like `Object.fromEntries`, but a name that is used twice gets a number, so that the text of a task shows both. */
+export function byName<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {
+  const all = new Map<string, T>()
+  for (const [name, value] of entries) all.set(all.has(name) ? `${name} (${String(all.size + 1)})` : name, value)
+  return Object.fromEntries(all)
+}
+
 /** The rows as an object under `key`, or nothing if all are empty. */
 export function named(key: string, rows: readonly Pair[]): Record<string, Record<string, string>> {
   const filled = rows.filter(({ name, value }) => name.trim() !== '' || value !== '')
-  return filled.length === 0 ? {} : { [key]: Object.fromEntries(filled.map(({ name, value }) => [name.trim(), value])) }
+  return filled.length === 0 ? {} : { [key]: byName(filled.map(({ name, value }) => [name.trim(), value])) }
 }

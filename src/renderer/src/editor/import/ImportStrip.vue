@@ -7,6 +7,7 @@ import ManualLink from '../../components/ManualLink.vue'
 import { hasChoice, lacksParts } from '../../composables/use-paste.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useOpening } from '../../stores/opening.ts'
+import { namesOfEnvironments } from '../../stores/postman-files.ts'
 import { useRecording } from '../../stores/recording.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 import ImportChoice from './ImportChoice.vue'
@@ -15,7 +16,13 @@ import { useImportAgain } from './use-import-again.ts'
 import type { Imports } from './use-import.ts'
 
 /** Lists what was imported, what was left out, and why. */
-const props = defineProps<{ imported: Pasted; canUndo: boolean; notes: Imports['notes']; keptThresholds: string[] }>()
+const props = defineProps<{
+  imported: Pasted
+  canUndo: boolean
+  notes: Imports['notes']
+  keptThresholds: string[]
+  lostSettings: string[]
+}>()
 const emit = defineEmits<{ close: []; undo: []; replace: [imported: Pasted]; findValues: [recording: File] }>()
 const recording = useRecording()
 const { t, sentenceText, language } = useText()
@@ -24,7 +31,9 @@ const format = computed(() => {
   return sentenceText({ key: `imports.format.${known ?? (whole === true ? 'task' : 'curl')}`, params: {} })
 })
 const taken = computed(() => props.imported.taken.map(sentenceText).join(language.value === 'en' ? ', ' : '、'))
+const differs = computed(() => props.notes.differs || props.lostSettings.length > 0)
 const hasNotes = computed(() => props.notes.shown.length > 0)
+const environments = computed(() => namesOfEnvironments(props.imported))
 const choosing = ref(false)
 
 const opening = useOpening()
@@ -42,8 +51,8 @@ function askProperties(): void {
 </script>
 
 <template>
-  <div class="strip" :class="{ 'with-notes': notes.differs }" role="status" data-testid="import-strip">
-    <i aria-hidden="true">{{ notes.differs ? '▲' : '✓' }}</i>
+  <div class="strip" :class="{ 'with-notes': differs }" role="status" data-testid="import-strip">
+    <i aria-hidden="true">{{ differs ? '▲' : '✓' }}</i>
     <div class="content">
       <div class="text">
         <p>
@@ -65,6 +74,8 @@ function askProperties(): void {
         :is-edited="!canUndo"
         @replace="$emit('replace', $event)"
       />
+      <p v-if="environments.length > 0">{{ t('import.withEnvironment', { names: environments.join(', ') }) }}</p>
+      <p v-if="lostSettings.length > 0">{{ t('import.lostSettings', { names: lostSettings.join(', ') }) }}</p>
       <p v-if="keptThresholds.length > 0">
         {{ t('import.keptThresholds', { thresholds: keptThresholds.join(', ') }) }}
       </p>

@@ -4,9 +4,10 @@ import { textOfFile } from '../../../../shared/imports/file-text.ts'
 import { isPostmanEnvironmentText } from '../../../../shared/imports/postman-environment.ts'
 import AppButton from '../../components/AppButton.vue'
 import FilePicker from '../../components/FilePicker.vue'
-import { lacksEnvironment, lacksServer } from '../../composables/use-paste.ts'
+import { lacksEnvironment, lacksServer, withBasePath } from '../../composables/use-paste.ts'
 import { useText } from '../../locales/use-text.ts'
-import { useTasks, type Pasted } from '../../stores/tasks.ts'
+import { usePostmanFiles } from '../../stores/postman-files.ts'
+import type { Pasted } from '../../stores/tasks.ts'
 import { useImportAgain } from './use-import-again.ts'
 
 /**
@@ -16,22 +17,25 @@ import { useImportAgain } from './use-import-again.ts'
 const props = defineProps<{ imported: Pasted; isEdited: boolean }>()
 const emit = defineEmits<{ replace: [imported: Pasted] }>()
 const { t } = useText()
-const tasks = useTasks()
+const postman = usePostmanFiles()
 const { importAgain, problem, reading } = useImportAgain((imported) => emit('replace', imported))
 const picker = useTemplateRef<{ open: () => void }>('picker')
 const server = ref('')
 
 async function useServer(): Promise<void> {
   if (server.value.trim() !== '')
-    await importAgain(props.imported, { ...props.imported.choice, server: server.value.trim() })
+    await importAgain(props.imported, {
+      ...props.imported.choice,
+      server: withBasePath(server.value.trim(), props.imported),
+    })
 }
 
 async function addEnvironments(files: File[]): Promise<void> {
   const texts = await Promise.all(files.map((file) => textOfFile(file, file.name).catch(() => '')))
   const other = files.find((_, i) => !isPostmanEnvironmentText(texts[i] ?? ''))
   if (other !== undefined) return void (problem.value = t('import.notEnvironment', { name: other.name }))
-  tasks.keepEnvironments(texts)
-  await importAgain(props.imported, { ...props.imported.choice, environments: tasks.environments })
+  const environments = postman.add(texts, props.imported.environments)
+  await importAgain(props.imported, { ...props.imported.choice, environments })
 }
 </script>
 

@@ -1,4 +1,4 @@
-import { computed, reactive, ref, shallowRef, watch, type Ref } from 'vue'
+import { computed, onScopeDispose, reactive, ref, shallowRef, watch, type Ref } from 'vue'
 import type { ImportInput } from '../../../../shared/contract/contract.ts'
 import { isCollectionFormat } from '../../../../shared/imports/collection-formats.ts'
 import { needsDecision } from '../../../../shared/imports/marks.ts'
@@ -7,33 +7,45 @@ import { containsMessage, type MessageData } from '../../../../shared/messages/m
 import { asksForServer, asksForValue, hasReason, kindOfReason, reasonOf } from '../../../../shared/imports/reasons.ts'
 import type { StartWarning } from '../../../../shared/task/preparation.ts'
 import { useText } from '../../locales/use-text.ts'
-import { thresholdText, type ThresholdRow } from '../checks/threshold-form.ts'
+import { isK6Script } from '../../../../shared/imports/k6-script.ts'
+import { isSame } from '../../../../shared/plain-input.ts'
+import { usePostmanFiles } from '../../stores/postman-files.ts'
+import { thresholdText } from '../checks/threshold-form.ts'
+import { fitsInto, type TaskForm } from '../draft/task-form.ts'
+import type { ScenarioForm } from '../scenarios/scenario-form.ts'
+import { givenSettings } from './copied-requests.ts'
 import { usePaste } from '../../composables/use-paste.ts'
 import { useNotices } from '../../stores/notices.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 import { createReads } from '../../stores/reads.ts'
 
-interface Form {
-  thresholds: ThresholdRow[]
-  env: { name: string; value: string }[]
+/** The task in the editor, and what is selected in it. */
+interface Target {
+  form: TaskForm
+  scenario: ScenarioForm | undefined
+  selected: number
 }
 
 /**
  * Applies imports to the editor's form, and lets the user undo the last one.
- * @param form watched to notice when the user edits the task.
  * @param isNew whether the task is new and has no content of its own.
  * @param fill fills the form, and returns a function that undoes this.
  */
-export function useImport(form: Form, isNew: () => boolean, fill: (imported: Pasted, wasNew: boolean) => () => void) {
-  const { parseText } = usePaste()
-  const notices = useNotices()
-  const reads = createReads()
+export function useImport(
+  draft: Target,
+  isNew: () => boolean,
+  fill: (imported: Pasted, wasNew: boolean) => () => void,
+) {
+  const [{ form }, { parseText, open }, notices, reads] = [draft, usePaste(), useNotices(), createReads()]
+  const postman = usePostmanFiles()
   /** The last import, while its message is shown. */
   const reported = shallowRef<Pasted | null>(null)
   /** False once the user has changed the task, because Undo would discard those changes too. */
   const canUndo = ref(true)
   /** The thresholds that a new task has although the import has brought none. */
   const keptThresholds = ref<string[]>([])
+  /** The connection settings that a command has lost, because they would have changed the other steps. */
+  const lostSettings = ref<string[]>([])
   let wasNew = false
   let restore = (): void => undefined
   /** A copy of the form with the user's edits, made before `replace` discards them. Undo restores it. */
@@ -50,11 +62,17 @@ export function useImport(form: Form, isNew: () => boolean, fill: (imported: Pas
   function replace(imported: Pasted): void {
     if (!canUndo.value) edits = JSON.parse(JSON.stringify(form)) as object
     restore()
-    fillAndReport(imported)
+    fillAndReport({ ...imported, step: reported.value?.step ?? 0 })
   }
 
   function fillAndReport(imported: Pasted): void {
     restore = fill(imported, wasNew)
+    postman.shown = imported
+    const inForce = draft.scenario?.transport ?? form.transport
+    const lost = givenSettings(imported.spec.transport).filter(
+      ([name, value]) => !isSame(value, Reflect.get(inForce, name)),
+    )
+    lostSettings.value = lost.map(([name]) => name)
     reported.value = imported.taken.length + imported.skipped.length === 0 ? null : imported
     const isKept = wasNew && imported.whole !== true && imported.spec.thresholds.length === 0
     keptThresholds.value = isKept ? form.thresholds.map(thresholdText) : []
@@ -79,18 +97,31 @@ export function useImport(form: Form, isNew: () => boolean, fill: (imported: Pas
     reported.value = null
   }
 
-  /** Imports a command or an export that was pasted. */
+  /** Imports a command or an export that was pasted into the URL of the selected step. */
   async function paste(text: string): Promise<void> {
-    await reads.read(parseText(text), (imported) => imported !== null && accept(imported), notices.showError)
+    const take = (imported: Pasted): void => {
+      if (isNew() || fitsInto(form, imported, draft.scenario)) accept({ ...imported, step: draft.selected })
+      else open(imported, !isK6Script(text)).catch(notices.showError)
+    }
+    await reads.read(parseText(text), (imported) => imported !== null && take(imported), notices.showError)
   }
 
   /** Call this when another task is opened, which must not get what was pasted into this one. */
   function forget(): void {
     reads.outdate()
+    postman.shown = null
     close()
   }
+  onScopeDispose(forget)
 
-  const state = { reported, canUndo, keptThresholds, notes: useNotes(reported, form), intoNewTask: () => wasNew }
+  const state = {
+    reported,
+    canUndo,
+    keptThresholds,
+    lostSettings,
+    notes: useNotes(reported, form),
+    intoNewTask: () => wasNew,
+  }
   return { ...state, accept, replace, undo, close, forget, paste }
 }
 
@@ -99,7 +130,7 @@ export type Imports = ReturnType<typeof useImport>
 const FEW_NOTES = 4
 
 /** What the import has left out or changed. A made-up server comes first, so that it is never folded away. */
-function useNotes(reported: Readonly<Ref<Pasted | null>>, form: Form) {
+function useNotes(reported: Readonly<Ref<Pasted | null>>, form: TaskForm) {
   const { language } = useText()
   const isUnfolded = ref(false)
   watch(reported, () => (isUnfolded.value = false))

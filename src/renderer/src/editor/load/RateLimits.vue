@@ -27,7 +27,7 @@ function chooseScope(index: number, scope: (typeof scopes.value)[number]['value'
 
 <template>
   <p class="dim">{{ t('rateLimits.note') }}</p>
-  <PairTable v-slot="{ index }" v-model="rows" path="rateLimits" plain :name-label="t('vars.name')">
+  <PairTable v-slot="{ index }" v-model="rows" path="rateLimits" plain names :name-label="t('vars.name')">
     <div class="choices">
       <ChoiceSelect
         :model-value="rows[index]?.disabled ? 'disabled' : (rows[index]?.per ?? 'run')"

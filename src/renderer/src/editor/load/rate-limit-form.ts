@@ -1,6 +1,6 @@
 import { defined } from '../../../../shared/records.ts'
 import type { RateLimit } from '../../../../shared/task/task.ts'
-import type { Pair } from '../fields/pairs.ts'
+import { byName, type Pair } from '../fields/pairs.ts'
 
 /** The value is a rate, or stages in their short form: `30s:10, 1m:10`. */
 export type LimitRow = Pair & Pick<RateLimit, 'per' | 'mode' | 'disabled'>
@@ -26,7 +26,7 @@ export function limitsInput(rows: readonly LimitRow[]): { rateLimits?: object } 
         defined<object>({ ...amount, per, mode: per === 'user' ? undefined : mode, disabled }),
       ] as const
     })
-  return entries.length === 0 ? {} : { rateLimits: Object.fromEntries(entries) }
+  return entries.length === 0 ? {} : { rateLimits: byName(entries) }
 }
 
 /** The names that a step or a block has, as typed with commas. */

@@ -1,11 +1,5 @@
 import type { TransportSpec } from '../../../../shared/task/task.ts'
-import {
-  metricParts,
-  renameInThresholds,
-  splitMetric,
-  thresholdText,
-  type ThresholdRow,
-} from '../checks/threshold-form.ts'
+import { metricParts, splitMetric, thresholdText, type ThresholdRow } from '../checks/threshold-form.ts'
 import { codeFor, hasScripts, type CodeForm } from '../code/code-form.ts'
 import type { AuthForm } from '../connection/auth-form.ts'
 import type { LoadForm } from '../load/load-form.ts'
@@ -143,18 +137,7 @@ export function removeScenario(form: ScenariosForm, index: number): void {
   })
 }
 
-/** Renames a scenario. The task's thresholds and `after` are updated too, unless another scenario has the old or the new name. */
-export function renameScenario(form: ScenariosForm, index: number, name: string): void {
-  const scenario = form.scenarios[index]!
-  const isTaken = form.scenarios.some(
-    (other) => other !== scenario && (other.name === scenario.name || other.name === name),
-  )
-  if (!isTaken) renameInThresholds(form.thresholds, scenario.name, name)
-  if (!isTaken) replaceAwaited(form, scenario.name, [name])
-  scenario.name = name
-}
-
-function replaceAwaited({ scenarios }: ScenariosForm, name: string, others: readonly string[]): void {
+export function replaceAwaited({ scenarios }: ScenariosForm, name: string, others: readonly string[]): void {
   for (const one of scenarios)
     if (one.after.includes(name)) one.after = [...new Set(one.after.flatMap((old) => (old === name ? others : old)))]
 }
@@ -183,11 +166,6 @@ function judgedIn(scenario: ScenarioForm): string[] {
 
 function nameIn({ metric }: ThresholdRow): string {
   return metricParts(metric).name
-}
-
-/** Returns the index of the first scenario that repeats an earlier name; -1 if there is none. */
-export function repeatedName(scenarios: readonly ScenarioForm[]): number {
-  return scenarios.findIndex(({ name }, i) => scenarios.slice(0, i).some((other) => other.name === name))
 }
 
 function workloadOf(form: WorkloadForm): WorkloadForm {

@@ -2,7 +2,6 @@ import type { Code, VariableScope } from '../../../../shared/task/code.ts'
 import {
   codeFor,
   isWritten,
-  scriptText,
   SIDES,
   type CodeForm,
   type Scripts,
@@ -106,39 +105,4 @@ export function setVariables(task: ScenariosForm, owner: CodeOwner, scope: Varia
   if (owner === task && Object.keys(variables).length === 0) delete owner.code.variables
   else owner.code.variables = variables
   makeStepsForCode(task)
-}
-
-/**
- * To be called before a step gets another name, so that `setNextRequest` still finds it. An imported request keeps its
- * name for code, which may also compare it with `pm.info.requestName`.
- */
-export function followStepName(
-  task: ScenariosForm,
-  scenario: ScenarioForm | undefined,
-  step: StepForm,
-  name: string,
-): void {
-  const { steps } = scenario ?? task
-  const code = codeFor(task, scenario)
-  const all: ScriptHolder[] = [code, ...Object.values(code.groups ?? {}), ...steps]
-  const isMentioned = all.some((holder) => FIELDS.some((field) => scriptText(holder[field]).includes(step.name)))
-  if (step.postman !== undefined) return void (isMentioned && (step.postman.name ??= step.name))
-  if (steps.some((other) => other !== step && [step.name, name].includes(other.name))) return
-  // The code of the task also serves the other scenarios.
-  const own = (scenario ?? task).code
-  for (const holder of [own, ...Object.values(own.groups ?? {}), ...steps] as ScriptHolder[])
-    for (const field of FIELDS) {
-      const text = holder[field]
-      if (typeof text === 'string') holder[field] = withNextStep(text, step.name, name)
-    }
-}
-
-function withNextStep(text: string, former: string, name: string): string {
-  return text.replaceAll(
-    /(\bsetNextRequest\(\s*)(['"`])((?:\\.|(?!\2).)*)\2/g,
-    (call, start: string, quote: string, written: string) =>
-      written.replaceAll(/\\(.)/g, '$1') === former
-        ? start + quote + name.replaceAll(/[\\'"`]/g, '\\$&') + quote
-        : call,
-  )
 }

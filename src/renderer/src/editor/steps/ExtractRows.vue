@@ -11,7 +11,8 @@ import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
 import { EXTRACT_SOURCES, addField, fieldSource, usedName, type ExtractRow } from './extract-form.ts'
 import { nameFor, type StepForm } from './step-form.ts'
-import { removeValue, renameValue, thresholdsOfValue, type MeasuredForm } from './value-metrics.ts'
+import { removeValue, thresholdsOfValue, type MeasuredForm } from './value-metrics.ts'
+import { useRename } from '../names/use-rename.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import { isSelector } from '../checks/selector-form.ts'
 import { QUERY_EXAMPLES } from '../checks/selector-syntax.ts'
@@ -24,6 +25,7 @@ import { focusAdded } from '../fields/focus-added.ts'
 /** Values that the selected step extracts from its response for later steps, and as metrics. */
 const props = defineProps<{ task: MeasuredForm; steps: StepForm[]; selected: number }>()
 const { t } = useText()
+const rename = useRename()
 const EXAMPLES = {
   ...QUERY_EXAMPLES,
   header: 'location',
@@ -80,7 +82,7 @@ function add(): void {
         :path="`${pathOf(row.name)}.name`"
         :label="t('vars.name')"
         :placeholder="t('vars.name')"
-        @update:model-value="renameValue(task, row, $event)"
+        @update:model-value="rename(row, $event)"
       />
       <ChoiceSelect
         v-model="row.source"

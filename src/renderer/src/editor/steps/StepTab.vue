@@ -5,14 +5,15 @@ import LabelledControl from '../../components/LabelledControl.vue'
 import { useText } from '../../locales/use-text.ts'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
-import { renameStep, type StepsForm } from './step-form.ts'
+import { useRename } from '../names/use-rename.ts'
+import type { StepsForm } from './step-form.ts'
 import { setOnce } from './step-order.ts'
 import { ON_FAILURE } from '../../../../shared/task/code.ts'
 import { DEFAULT_RETRY } from '../../../../shared/task/steps/retry.ts'
 
 /** Name of a step, and when it is executed. */
 const props = defineProps<{ form: StepsForm; index: number }>()
-const emit = defineEmits<{ renaming: [name: string] }>()
+const rename = useRename()
 const { t } = useText()
 const step = computed(() => props.form.steps[props.index]!)
 const failures = computed(() => ON_FAILURE.map((value) => ({ value, label: t(`steps.failure.${value}`) })))
@@ -23,11 +24,6 @@ const times = computed(() =>
   })),
 )
 const retries = computed(() => (['off', 'on'] as const).map((value) => ({ value, label: t(`retry.${value}`) })))
-
-function rename(name: string): void {
-  emit('renaming', name)
-  renameStep(props.form, props.index, name)
-}
 </script>
 
 <template>
@@ -38,7 +34,7 @@ function rename(name: string): void {
       :path="`steps[${index}].name`"
       :label="t('steps.name')"
       :placeholder="t('steps.unnamed')"
-      @update:model-value="rename"
+      @update:model-value="rename(step, $event)"
     />
     <LabelledControl :label="t('steps.once')">
       <ChoiceSelect

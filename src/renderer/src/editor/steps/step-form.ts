@@ -4,16 +4,17 @@ import { limitsOf } from '../../../../shared/task/steps/rate-limits.ts'
 import { limitNames } from '../load/rate-limit-form.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { checkRow, checkText, type CheckRow } from '../checks/check-form.ts'
-import { renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
+import { splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
 import { hasScripts, stepCodeInput } from '../code/code-form.ts'
 import { deepCopy } from '../fields/deep-copy.ts'
 import { filled } from '../fields/filled.ts'
-import { transactionNames, type FlowForm } from './flow-form.ts'
+import { byName } from '../fields/pairs.ts'
+import type { FlowForm } from './flow-form.ts'
 import { answersFor, expectFields } from '../request/expect-form.ts'
 import { requestForm, requestInput, responseSource, withProtocol, type RequestForm } from '../request/request-form.ts'
 import { beginsWithVariable } from '../request/request-protocol.ts'
 import { ownAuthForm, ownAuthInput, type AuthForm } from '../connection/auth-form.ts'
-import type { ReloginForm } from './relogin-form.ts'
+import { reloginInput, type ReloginForm } from './relogin-form.ts'
 import { retryForm, retryInput, type RetryForm } from './retry-form.ts'
 import { embeddedForm, embeddedInput, type EmbeddedForm } from './embedded-form.ts'
 import { extractFields, extractText, type ExtractRow } from './extract-form.ts'
@@ -116,9 +117,7 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
   return {
     ...filled({ name: step.name }),
     request: requestInput(step.request),
-    ...(extract.length === 0
-      ? {}
-      : { extract: Object.fromEntries(extract.map((row) => [row.name.trim(), extractText(row)])) }),
+    ...(extract.length === 0 ? {} : { extract: byName(extract.map((row) => [row.name.trim(), extractText(row)])) }),
     ...(metrics.length > 0 && { metrics: Object.fromEntries(metrics) }),
     ...(step.checks.length === 0 ? {} : { checks: step.checks.map(checkText) }),
     ...stepCodeInput(step),
@@ -157,27 +156,13 @@ export function nameFor(path: string, steps: readonly StepForm[]): string {
   return name
 }
 
-/** Renames a step. The thresholds are updated too, unless another step has the old or the new name. */
-export function renameStep(form: StepsForm, index: number, name: string): void {
-  const step = form.steps[index]
-  if (step === undefined) return
-  const isTaken = form.steps.some((other) => other !== step && (other.name === step.name || other.name === name))
-  const isOfTransaction = transactionNames(form.flow).some((other) => other === step.name || other === name)
-  if (!isTaken && !isOfTransaction) renameInThresholds(form.thresholds, step.name, name)
-  step.name = name
-}
-
-/** If only one step is left, the task becomes a single request, unless it has settings that a single request lacks. */
+/** If only one step is left, the task becomes a single request, unless that would lose a name or a setting. */
 export function toSingleRequest(form: StepsForm): void {
   const [first, second] = form.steps
-  if (first === undefined || second !== undefined || needsStep(first) || first.disabled || first.once !== 'iterations')
-    return
-  if (
-    form.stepOrder === 'flow' ||
-    form.pacing !== '' ||
-    form.thresholds.some(({ metric }) => splitMetric(metric).step !== '')
-  )
-    return
+  if (first === undefined || second !== undefined || needsStep(first)) return
+  const settings = { ...cookiesInput(form.cookies), ...reloginInput(form.relogin), ...filled({ pacing: form.pacing }) }
+  const isJudged = form.thresholds.some(({ metric }) => splitMetric(metric).step !== '')
+  if (form.stepOrder === 'flow' || Object.keys(settings).length > 0 || isJudged) return
   form.stepwise = false
   form.checks.unshift(...first.checks)
   first.checks = []
@@ -189,18 +174,8 @@ export function usesCode(step: StepForm): boolean {
 }
 
 function needsStep(step: StepForm): boolean {
-  const { thinkTime, auth, follow, embedded, request } = step
-  return (
-    usesCode(step) ||
-    thinkTime.trim() !== '' ||
-    limitNames(step.rateLimit).length > 0 ||
-    auth !== null ||
-    !follow ||
-    embedded.isOn ||
-    step.retry.isOn ||
-    step.extract.some(({ metric }) => metric !== undefined) ||
-    request.hold !== undefined ||
-    request.socketio.isOn ||
-    request.close === true
-  )
+  const { name: _, request: __, checks: ___, ...settings } = stepInput(step, false)
+  const { hold, socketio, close } = step.request
+  const isNamed = !/^(?:step \d+)?$/.test(step.name.trim())
+  return isNamed || Object.keys(settings).length > 0 || hold !== undefined || socketio.isOn || close === true
 }

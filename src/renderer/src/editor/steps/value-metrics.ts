@@ -1,6 +1,5 @@
-import { toRaw } from 'vue'
 import type { OwnMetricType } from '../../../../shared/task/metric-types.ts'
-import { metricParts, renameInThresholds, type ThresholdRow } from '../checks/threshold-form.ts'
+import { metricParts, type ThresholdRow } from '../checks/threshold-form.ts'
 import { transactionNames } from './flow-form.ts'
 import type { ExtractRow } from './extract-form.ts'
 import type { StepForm, StepsForm } from './step-form.ts'
@@ -21,16 +20,6 @@ export function metricsOf(workload: StepsForm, thresholds: readonly ThresholdRow
   ])
 }
 
-/** A name that is being typed can be that of something else for a moment, so each value remembers its thresholds. */
-const remembered = new WeakMap<ExtractRow, ThresholdRow[]>()
-
-export function renameValue(task: MeasuredForm, row: ExtractRow, name: string): void {
-  const own = thresholdsOfValue(task, row)
-  renameInThresholds(own, row.name.trim(), name.trim())
-  remembered.set(toRaw(row), own.map(toRaw))
-  row.name = name
-}
-
 /** Its thresholds go with it. Their lists are replaced, so that the editor asks the user about them. */
 export function removeValue(task: MeasuredForm, step: StepForm, row: ExtractRow): void {
   const own = thresholdsOfValue(task, row)
@@ -41,16 +30,13 @@ export function removeValue(task: MeasuredForm, step: StepForm, row: ExtractRow)
 }
 
 /** Those of the value's scenario and of the task that name it, and can mean nothing else. */
-export function thresholdsOfValue(task: MeasuredForm, row: ExtractRow): ThresholdRow[] {
-  const name = row.name.trim()
+export function thresholdsOfValue(task: MeasuredForm, row: ExtractRow, name = row.name.trim()): ThresholdRow[] {
   const isRival = (other: ExtractRow): boolean => other.metric !== undefined || row.metric === undefined
   const workloads = task.scenarios.length === 0 ? [task] : task.scenarios
   const about = ({ thresholds }: StepsForm, within: readonly StepsForm[], others: string[]): ThresholdRow[] => {
     const rivals = within.flatMap(valuesOf).filter((one) => one !== row && isRival(one))
     const names = [...others, ...within.flatMap(partNames), ...rivals.map((one) => one.name.trim())]
-    const isOwn = (one: ThresholdRow): boolean =>
-      (name !== '' && !names.includes(name)) || remembered.get(toRaw(row))?.includes(toRaw(one)) === true
-    return thresholds.filter((one) => nameIn(one) === name && isOwn(one))
+    return name === '' || names.includes(name) ? [] : thresholds.filter((one) => nameIn(one) === name)
   }
   const scenario = task.scenarios.find((one) => valuesOf(one).includes(row))
   const ofTask = about(

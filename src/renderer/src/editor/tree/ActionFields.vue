@@ -5,6 +5,7 @@ import SwitchField from '../../components/SwitchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
 import { assignedBy } from '../steps/flow-form.ts'
+import { useRename } from '../names/use-rename.ts'
 import type { TreeRow } from './tree-rows.ts'
 
 /** For each kind: the label of its first field, and its other fields. */
@@ -29,24 +30,31 @@ const PLACEHOLDERS: Record<string, string> = {
 /** The fields of a block without children. */
 const props = defineProps<{ row: TreeRow }>()
 const { t } = useText()
+const rename = useRename()
 const node = computed(() => props.row.node)
 const assigned = computed(() => assignedBy(node.value))
 const variable = computed(() => `{{step.${assigned.value}}}`)
 const form = computed(() => KINDS[props.row.kind as keyof typeof KINDS])
 
+function setValue(text: string): void {
+  if (props.row.kind === 'set' || props.row.kind === 'count') rename(node.value, text)
+  else node.value.value = text
+}
 function change(field: string, text: string): void {
+  if (field === 'as') return rename(node.value, text)
   node.value.settings = { ...node.value.settings, [field]: text }
 }
 </script>
 
 <template>
   <TextField
-    v-model="node.value"
+    :model-value="node.value"
     bare
     :mono="!row.kind.startsWith('pause') && row.kind !== 'code'"
     :path="`${row.path}.${row.kind === 'code' ? 'name' : row.kind}`"
     :label="t(form[0])"
     :placeholder="PLACEHOLDERS[row.kind] ?? ''"
+    @update:model-value="setValue"
   />
   <TextField
     v-for="field in form[1]"

@@ -11,7 +11,7 @@ import TextField from '../fields/TextField.vue'
 import { isActionKind } from '../steps/flow-form.ts'
 import ActionFields from './ActionFields.vue'
 import { namesKnownAt } from '../steps/step-order.ts'
-import { renameTransaction } from './node-edits.ts'
+import { useRename } from '../names/use-rename.ts'
 import { shareText } from './row-text.ts'
 import type { TreeRow } from './tree-rows.ts'
 import ValueChoice from './ValueChoice.vue'
@@ -20,6 +20,7 @@ import { isField } from '../../../../shared/task/expressions/field-names.ts'
 /** The fields of a block. `variables`: the values that a condition can test besides extracted ones. A loop can use those of code. */
 const props = defineProps<{ row: TreeRow; variables: readonly string[] }>()
 const { t } = useText()
+const rename = useRename()
 const node = computed(() => props.row.node)
 const path = computed(() => `${props.row.path}.${props.row.kind}`)
 const subjects = computed(() =>
@@ -48,7 +49,7 @@ const choices = computed(() => [props.row, ...props.row.children].filter(({ kind
       :model-value="node.value"
       :path="path"
       :label="t('steps.name')"
-      @update:model-value="renameTransaction(row.form, node, $event)"
+      @update:model-value="rename(node, $event)"
     />
     <SwitchField
       v-if="row.kind === 'transaction'"
@@ -83,7 +84,14 @@ const choices = computed(() => [props.row, ...props.row.children].filter(({ kind
     </template>
     <template v-if="row.kind === 'forEach'">
       <ValueChoice v-model="node.value" :path="path" :options="subjects" :label="t('tree.list')" />
-      <TextField v-model="node.as" bare mono :path="`${row.path}.as`" :label="t('tree.as')" />
+      <TextField
+        :model-value="node.as"
+        bare
+        mono
+        :path="`${row.path}.as`"
+        :label="t('tree.as')"
+        @update:model-value="rename(node, $event)"
+      />
     </template>
     <TextField
       v-if="['until', 'while', 'forEach'].includes(row.kind)"

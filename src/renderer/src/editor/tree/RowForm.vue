@@ -7,7 +7,7 @@ import LabelledControl from '../../components/LabelledControl.vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import SwitchField from '../../components/SwitchField.vue'
 import { useText } from '../../locales/use-text.ts'
-import { renameScenario } from '../scenarios/scenario-form.ts'
+import { useRename } from '../names/use-rename.ts'
 import { followTree, isPlainList } from '../steps/step-order.ts'
 import BlockFields from './BlockFields.vue'
 import { TreeEdits } from './tree-edits.ts'
@@ -24,6 +24,7 @@ const props = defineProps<{
   data: readonly { name: string }[]
 }>()
 const { t, messageText } = useText()
+const rename = useRename()
 const edits = new TreeEdits(props.tree)
 const kind = computed(() => props.row.kind as Exclude<TreeRow['kind'], 'step'>)
 const hasSettings = computed(() => props.row.path === 'flow' && props.row.form.stepwise)
@@ -34,10 +35,7 @@ const order = computed({
   get: () => (props.row.form.stepOrder === 'weighted' ? 'weighted' : 'sequence'),
   set: (value) => followTree(Object.assign(props.row.form, { stepOrder: value })),
 })
-const name = computed({
-  get: () => props.row.scenario?.name ?? '',
-  set: (text) => renameScenario(props.tree.draft.form, props.row.place, text),
-})
+const name = computed({ get: () => props.row.scenario?.name ?? '', set: (text) => rename(props.row.scenario!, text) })
 const isEnabled = computed({
   get: () => switchOf(props.row)?.disabled === false,
   set: (on) => (switchOf(props.row)!.disabled = !on),

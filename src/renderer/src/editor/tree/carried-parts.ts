@@ -1,5 +1,6 @@
 import { isSame } from '../../../../shared/plain-input.ts'
 import { MASK } from '../../../../shared/task/masking.ts'
+import { isMask } from '../../../../shared/task/secrets/masked-values.ts'
 import { hasMaskedRows } from '../../../../shared/task/secrets/secret-columns.ts'
 import type { DataSpec } from '../../../../shared/task/task.ts'
 import {
@@ -129,9 +130,11 @@ function valuesOf(holder: ValuesForm | ScenarioForm, task?: ValuesForm): Surroun
   // In another task, a file that waits would be only a name.
   const rows = 'data' in holder ? holder.data.filter(({ waiting }) => !waiting) : []
   const data = dataInput(rows) as Record<string, DataSpec> | undefined
+  const env =
+    'env' in holder ? holder.env.map(({ name, value }) => ({ name, value: isMask(value) ? MASK : value })) : []
   return {
     ...named('vars', holder.vars),
-    ...named('env', 'env' in holder ? holder.env : []),
+    ...named('env', env),
     ...drawInput(holder.draw),
     ...(data && { data }),
     ...codeInput(holder.code, task?.code),
@@ -147,7 +150,7 @@ function receive({ added, values }: Carried<unknown>, { form, scenario }: Place)
   )
   holder.draw.splice(isUsed ? 0 : holder.draw.length, 0, ...drawRows(added.draw))
   form.env.push(...pairsOf(added.env).filter(({ value }) => value !== MASK))
-  form.data.push(...dataRows(deepCopy(added.data)).map((row) => ({ ...row, mode: modeOf(row) })))
+  form.data.push(...dataRows(deepCopy(added.data)))
   for (const [field, part] of Object.entries<unknown>({ ...codeForm(added.code) }))
     Object.assign((field === 'groups' ? ownerOf(form, scenario, field) : (scenario ?? form)).code, { [field]: part })
   makeStepsForCode(form)
@@ -157,8 +160,4 @@ function receive({ added, values }: Carried<unknown>, { form, scenario }: Place)
     const isSecret = file === undefined ? value.group === 'env' && added.env?.[name] === MASK : hasMaskedRows(file)
     return isSecret ? { ...value, outcome: 'secret' } : value
   })
-}
-
-function modeOf({ mode = 'auto' }: Partial<DataRow>): DataRow['mode'] {
-  return mode
 }

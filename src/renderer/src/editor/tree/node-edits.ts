@@ -250,10 +250,3 @@ export function moveToSection(from: FlowNode, nodes: readonly FlowNode[], to: Po
   })
   return steps
 }
-
-/** Its thresholds follow, unless something else has the old or the new name. */
-export function renameTransaction(form: StepsForm, node: FlowNode, name: string): void {
-  const [former, isTaken] = [node.value, namesIn(form).includes(name)]
-  node.value = name
-  if (!isTaken && !namesIn(form).includes(former)) renameInThresholds(form.thresholds, former, name)
-}

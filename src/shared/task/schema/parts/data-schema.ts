@@ -163,9 +163,9 @@ export function storedUploadBytes(data: readonly { files?: DataSpec['files'] | u
 }
 
 function complete(name: string, written: z.output<typeof dataObject>, problems: Problem[]): DataSpec {
-  const { mode = 'auto', content, columns, rows, header, loose, trim } = written
+  const { mode, content, columns, rows, header, loose, trim } = written
   // See `withUserModes` for the others.
-  const spec = defined<DataSpec>({ ...written, mode: mode === 'auto' ? 'sequential' : mode })
+  const spec = defined<DataSpec>({ ...written, mode: mode === 'auto' ? undefined : mode })
   if (content === undefined || (columns !== undefined && rows !== undefined && (loose ?? trim) === undefined))
     return spec
   const read = readDataText(written.jsonl === undefined ? 'csv' : 'jsonl', content, dataPath(name), {

@@ -1,0 +1,60 @@
+import { problem, type Problem } from '../../../../shared/errors.ts'
+import { msg } from '../../../../shared/messages/en/monitors.ts'
+import { joinPath } from '../../../../shared/plain-input.ts'
+import { dataPath } from '../../../../shared/task/data/data-text.ts'
+import type { TaskForm } from '../draft/task-form.ts'
+import type { ScenarioForm } from '../scenarios/scenario-form.ts'
+
+/** Rows whose names must differ, and the path of the field that shows the problem of one. */
+type NameList = [rows: readonly { name: string }[], pathOf: (name: string, index: number) => string]
+
+const inObject = (path: string) => (name: string) => joinPath(path, name)
+const inList = (path: string) => (_: string, index: number) => `${joinPath(path, index)}.name`
+
+/** Reports each name that an earlier row of its list has too. Headers and fields of a request may be repeated. */
+export function repeatedNames(form: TaskForm): Problem[] {
+  return listsOf(form).flatMap(([rows, pathOf]) => {
+    const seen = new Set<string>()
+    return rows.flatMap((row, i) => {
+      const name = row.name.trim()
+      const isRepeated = name !== '' && seen.has(name)
+      seen.add(name)
+      return isRepeated ? problem(pathOf(name, i), msg('monitors.nameTaken', { name }), msg('monitors.rename')) : []
+    })
+  })
+}
+
+function listsOf(form: TaskForm): NameList[] {
+  const ofMonitors = form.monitors.flatMap(({ labels, headers, series }, i): NameList[] => [
+    [labels, inObject(`monitors[${i}].labels`)],
+    [headers, inObject(`monitors[${i}].headers`)],
+    [series, inList(`monitors[${i}].series`)],
+  ])
+  return [
+    [form.scenarios, inObject('scenarios')],
+    [form.env, inObject('env')],
+    [form.data, dataPath],
+    [form.rateLimits, inObject('rateLimits')],
+    [form.monitors, inList('monitors')],
+    ...ofMonitors,
+    ...ownLists(form, '', form.scenarios.length === 0),
+    ...form.scenarios.flatMap((one): NameList[] => {
+      const at = `${joinPath('scenarios', one.name.trim())}.`
+      return [[one.script.env, inObject(`${at}script.env`)], ...ownLists(one, at, true)]
+    }),
+  ]
+}
+
+function ownLists(owner: TaskForm | ScenarioForm, at: string, hasRequests: boolean): NameList[] {
+  const steps = hasRequests && owner.stepwise ? owner.steps : []
+  const scopes = Object.entries(owner.code.variables ?? {})
+  return [
+    ...(['vars', 'draw', 'tags'] as const).map((list): NameList => [owner[list], inObject(at + list)]),
+    ...scopes.map(([scope, rows]): NameList => [rows, inObject(`${at}code.variables.${scope}`)]),
+    [steps, inList(`${at}steps`)],
+    ...steps.map(({ extract }, i): NameList => [
+      extract,
+      (name) => `${joinPath(`${at}steps[${i}].extract`, name)}.name`,
+    ]),
+  ]
+}

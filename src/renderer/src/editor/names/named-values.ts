@@ -1,0 +1,183 @@
+import { fieldOwner } from '../../../../shared/task/expressions/field-names.ts'
+import { isVariableName } from '../../../../shared/task/schema/parts/names-schema.ts'
+import { renameInThresholds } from '../checks/threshold-form.ts'
+import type { TaskForm } from '../draft/task-form.ts'
+import type { ScenarioForm } from '../scenarios/scenario-form.ts'
+import type { ExtractRow } from '../steps/extract-form.ts'
+import { allNodes, assignedBy, nodesIn, SECTIONS, type FlowNode } from '../steps/flow-form.ts'
+import { thresholdsOfValue } from '../steps/value-metrics.ts'
+import type { Naming, Renamed } from './rename.ts'
+import { usesIn, valueUses, type Group, type Use } from './value-uses.ts'
+
+/** Which parts of a task see a variable, a secret, a drawn or extracted value, or a data file. */
+
+export type Workload = TaskForm | ScenarioForm
+
+export function workloadsOf(form: TaskForm): Workload[] {
+  return form.scenarios.length === 0 ? [form] : form.scenarios
+}
+
+/** The name that a row has in its field. */
+export function typedName(row: Renamed): string {
+  return 'name' in row
+    ? row.name
+    : row.kind === 'forEach'
+      ? row.as
+      : row.kind === 'transaction'
+        ? row.value
+        : assignedBy(row)
+}
+
+export function setName(row: Renamed, name: string): void {
+  if ('name' in row) row.name = name
+  else if (row.kind === 'take') row.settings = { ...row.settings, as: name }
+  else row[row.kind === 'forEach' ? 'as' : 'value'] = name
+}
+
+/** The name by which the rest of the task knows a row. */
+export function knownName(row: Renamed): string {
+  return row.usedAs ?? typedName(row).trim()
+}
+
+/** What the scenarios of a task share. */
+function sharedParts({ headers, auth, transport, code, checks, thresholds, vars, draw, monitors }: TaskForm): object[] {
+  return [headers, auth, transport, code, checks, thresholds, vars, draw, monitors]
+}
+
+/** All other parts with texts. */
+function ownParts(form: TaskForm, workload: Workload): object[] {
+  const { headers, auth, transport, code, checks, thresholds, vars, draw, steps, flow } = workload
+  const settings = workload === form ? [] : [headers, auth ?? {}, transport ?? {}, code, checks, thresholds, vars, draw]
+  return [...settings, steps, allNodes(flow)]
+}
+
+/** The extractions and the parts of the flow that give `{{step.…}}` a value. */
+export function providersIn({ steps, flow }: Workload): (ExtractRow | FlowNode)[] {
+  const nodes = allNodes(flow).filter(({ kind }) => /^(?:set|count|take|forEach)$/.test(kind))
+  return [...steps.flatMap(({ extract }) => extract), ...nodes]
+}
+
+function usesOf(form: TaskForm, parts: readonly object[], group: Group, name: string): Use[] {
+  const owners = [form, ...form.scenarios]
+  const has = (rows: readonly Renamed[]): boolean => rows.some((row) => knownName(row) === name)
+  const sets = new RegExp(String.raw`\bpm\.(\w+)\.set\(\s*['"\x60]${RegExp.escape(name)}['"\x60]`, 'g')
+  const own = group === 'vars' ? 'collectionVariables' : 'environment'
+  const isSetElsewhere = (text: string): boolean =>
+    text.matchAll(sets).some(([, scope]) => scope !== own && scope !== 'variables')
+  const isOther = {
+    vars: group !== 'vars' && owners.some(({ vars }) => has(vars)),
+    env: group !== 'env' && has(form.env),
+    step: group !== 'step' && workloadsOf(form).some((one) => has(providersIn(one))),
+    column: form.data.some(({ columns }) => columns.includes(name)),
+    initial: owners.some(({ code }) => Object.values(code.variables ?? {}).some(has)),
+    set: usesIn(parts, (text, _, isScript) => (isScript && isSetElsewhere(text) ? '' : text)).length > 0,
+  }
+  return valueUses(parts, group, name, group === 'draw' || group === 'data' || !Object.values(isOther).includes(true))
+}
+
+function apply(uses: readonly Use[], to: string): void {
+  for (const { holder, key, renamed } of uses) Reflect.set(holder, key, renamed(to))
+}
+
+/** A row of `vars`, `draw`, `env` or `data`. @param owner the task, or the scenario that has the row. */
+export function valueNaming(form: TaskForm, owner: Workload, group: Exclude<Group, 'step'>, row: Renamed): Naming {
+  const rowsOf = (one: Workload): Renamed[] => (one as Partial<TaskForm>)[group] ?? []
+  const others = [form, ...form.scenarios].flatMap(rowsOf).filter((one) => one !== row)
+  const everywhere = [...sharedParts(form), ...workloadsOf(form).flatMap((one) => ownParts(form, one))]
+  return {
+    isValid: (name) => isVariableName(name) && !(group === 'data' && /^(?:vars|env|step|draw)$/.test(name)),
+    isTaken: (name) => rowsOf(owner).some((one) => one !== row && knownName(one) === name),
+    isInUse: (name) =>
+      others.some((one) => knownName(one) === name) || usesOf(form, everywhere, group, name).length > 0,
+    move(from, to) {
+      const twins = others.filter((one) => knownName(one) === from)
+      // A shared part can have only one name for the values of all scenarios, so these get it together.
+      if (usesOf(form, sharedParts(form), group, from).length > 0) {
+        apply(usesOf(form, everywhere, group, from), to)
+        for (const twin of twins) setName(twin, to)
+        return
+      }
+      const seeing = workloadsOf(form).filter(
+        (one) => one === owner || (owner === form && !rowsOf(one).some((own) => twins.includes(own))),
+      )
+      apply(
+        usesOf(
+          form,
+          seeing.flatMap((one) => ownParts(form, one)),
+          group,
+          from,
+        ),
+        to,
+      )
+    },
+  }
+}
+
+/** An extraction, or a part of the flow that gives a value. */
+export function stepValueNaming(form: TaskForm, workload: Workload, row: ExtractRow | FlowNode): Naming {
+  const siblings = workload.steps.find(({ extract }) => extract.includes(row as ExtractRow))?.extract ?? []
+  const named = (one: Workload, name: string): (ExtractRow | FlowNode)[] =>
+    providersIn(one).filter((other) => other !== row && knownName(other) === name)
+  const everywhere = (within: Workload[]): object[] => [
+    ...sharedParts(form),
+    ...within.flatMap((one) => ownParts(form, one)),
+  ]
+  return {
+    isValid: (name) => isVariableName(fieldOwner(name)) && /^[\w-]+(?:\.[\w-]+)*$/.test(name),
+    isTaken: (name) => siblings.some((one) => one !== row && knownName(one) === name),
+    isInUse: (name) =>
+      named(workload, name).length > 0 ||
+      usesOf(form, everywhere([workload]), 'step', name).length > 0 ||
+      [form, workload].some(({ thresholds }) => thresholds.some(({ metric }) => metric.startsWith(`${name}: `))),
+    move(from, to) {
+      const isShared = usesOf(form, sharedParts(form), 'step', from).length > 0
+      const within = isShared ? workloadsOf(form) : [workload]
+      const twins = within.flatMap((one) => named(one, from))
+      const reached = twins.length === 0 || isShared ? null : partsReached(workload, row, twins)
+      const uses = usesOf(form, reached ?? everywhere(within), 'step', from)
+      // If a use can get its value from several places, these stay one value.
+      const renamed = reached === null && uses.length > 0 ? [row, ...twins] : [row]
+      apply(uses, to)
+      for (const one of renamed) {
+        const extract = within
+          .flatMap(({ steps }) => steps)
+          .find((step) => step.extract.includes(one as ExtractRow))?.extract
+        if (extract !== undefined) renameInThresholds(thresholdsOfValue(form, one as ExtractRow, from), from, to)
+        for (const field of extract ?? [])
+          if (field !== one && field.name.startsWith(`${from}.`)) field.name = to + field.name.slice(from.length)
+        if (one !== row) setName(one, to)
+      }
+    },
+  }
+}
+
+/** The parts that get a value from one of several places with its name. Null if the way through the flow decides that. */
+function partsReached({ flow, steps, stepOrder }: Workload, row: Renamed, twins: readonly Renamed[]): object[] | null {
+  const partsOf = (nodes: FlowNode[]): object[] => nodes.map((node) => steps[node.step] ?? node)
+  if ('kind' in row && row.kind === 'forEach') return partsOf(nodesIn(row.children))
+  const always = (node: FlowNode): FlowNode[] =>
+    node.children.flatMap((child) => (child.kind === 'transaction' ? always(child) : child))
+  const certain = SECTIONS.filter((section) => section !== 'refresh').flatMap((section) => always(flow[section]))
+  const nodes = allNodes(flow)
+  const placesOf = (one: Renamed): FlowNode[] =>
+    nodes.filter((node) => node === one || steps[node.step]?.extract.includes(one as ExtractRow))
+  const places = [row, ...twins].map(placesOf)
+  if (stepOrder === 'weighted' || places.some((all) => all.length !== 1 || !certain.includes(all[0]!))) return null
+  const [start = 0, ...others] = places.map(([node]) => nodes.indexOf(node!))
+  const end = Math.min(nodes.length, ...others.filter((index) => index > start))
+  const [own, next] = [steps[nodes[start]!.step], steps[nodes[end]?.step ?? -1]]
+  // A step extracts between its request and its script `after`.
+  const after = own && {
+    get after() {
+      return own.after
+    },
+    set after(code) {
+      own.after = code!
+    },
+  }
+  return [
+    ...(after ? [after] : []),
+    ...partsOf(nodes.slice(start + 1, end)),
+    ...(next ? [next.request, next.auth ?? {}] : partsOf(nodes.slice(end, end + 1))),
+  ]
+}
