@@ -226,14 +226,7 @@ describe('data of a task', () => {
   it('given as text gets its columns and row count, and parsing it again changes nothing', () => {
     const spec = requireTaskSpec({ ...base, data: { users: { csv: 'users.csv', content: 'id;name\n1;a\n2;b\n' } } })
     expect(spec.data).toEqual({
-      users: {
-        csv: 'users.csv',
-        content: 'id;name\n1;a\n2;b\n',
-        mode: 'sequential',
-        columns: ['id', 'name'],
-        rows: 2,
-        delimiter: ';',
-      },
+      users: { csv: 'users.csv', content: 'id;name\n1;a\n2;b\n', columns: ['id', 'name'], rows: 2, delimiter: ';' },
     })
     expect(requireTaskSpec(spec)).toEqual(spec)
   })

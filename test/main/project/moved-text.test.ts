@@ -5,7 +5,7 @@ import { rename } from '../../../src/renderer/src/editor/names/rename.ts'
 import { parse } from 'yaml'
 import { editedTask } from '../../../src/main/project/edit-task.ts'
 import { withoutRepeats } from '../../../src/main/project/task-parts.ts'
-import { specInput } from '../../../src/renderer/src/editor/draft/task-form.ts'
+import { specInput, type TaskForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
 import { TreeEdits, type Edit } from '../../../src/renderer/src/editor/tree/tree-edits.ts'
 import type { TreeRow } from '../../../src/renderer/src/editor/tree/tree-rows.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
@@ -95,7 +95,7 @@ test('the last scenario leaves its comments to the task', () => {
   expect(marksIn(save(at('write').remove()))).toEqual(kept)
 })
 
-const EDITS: Record<string, (edits: TreeEdits, other: TreeRow) => Edit> = {
+const EDITS: Record<string, (edits: TreeEdits, other: TreeRow, task: TaskForm) => Edit> = {
   scenario: (edits) => edits.addScenario(),
   step: (edits) => edits.addStep(),
   remove: (edits) => edits.remove(),

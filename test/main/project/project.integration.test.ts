@@ -90,7 +90,7 @@ describe('a project folder', () => {
     await save(task, {
       name: 'store',
       request: { ...task.spec.request, body: '{{ids.no}}' },
-      data: { ids: { csv: '../ids.csv', mode: 'sequential', content: 'no\n1\n2\n' } },
+      data: { ids: { csv: '../ids.csv', content: 'no\n1\n2\n' } },
     })
     expect(['a/t.yaml', 'a/body.txt', 'ids.csv'].map(read)).toEqual([
       text.replace('shop', 'store'),

@@ -88,15 +88,7 @@ describe('the data files of an Artillery script', () => {
     const { spec, body, skipped } = await bodyOf(['{{ name }}', '{{ pin }}', '{{ word }}'], { payload }, files)
     expect(body).toBe('[{{json users.name}},{{json users.pin}},"{{words.word}}"]')
     expect(spec.data).toEqual({
-      users: {
-        csv: 'data/users.csv',
-        trim: false,
-        cast: true,
-        mode: 'sequential',
-        delimiter: ';',
-        columns: ['name', 'pin'],
-        header: true,
-      },
+      users: { csv: 'data/users.csv', trim: false, cast: true, delimiter: ';', columns: ['name', 'pin'], header: true },
       words: { csv: 'words.csv', trim: false, mode: 'random', columns: ['word'], header: false },
     })
     expect(skipped).toEqual([])

@@ -29,6 +29,7 @@ const shop = (names: Record<string, string> = {}) => {
     slow = 'slow',
   } = names
   return {
+    name: 'shop',
     load,
     vars: { ho: 'a', [host]: 'b', se: 'c' },
     env: { KE: 'a', [KEY]: 'b' },
@@ -96,7 +97,7 @@ test('a short name and a variable of Postman follow their extraction', () => {
   const { form } = editedTree({ load, steps: [get('one', '', { extract: { id: '$.id' } }), get('two', '')] })
   form.steps[1]!.request.url = '{{id}} {{json id}} {{pm id}} {{pick id no}} {{ids}}'
   retype(form, form.steps[0]!.extract[0]!, 'uuid2')
-  expect(form.steps[1]!.request.url).toBe('{{uuid2}} {{json uuid2}} {{pm uuid2}} {{pick id no}} {{ids}}')
+  expect(form.steps[1]!.request.url).toBe('{{step.uuid2}} {{json step.uuid2}} {{pm uuid2}} {{pick id no}} {{ids}}')
 })
 
 test('code that asks all scopes keeps a name that something else has too', () => {
@@ -135,6 +136,7 @@ describe('with scenarios', () => {
   const task = (a: string, b: string, headers: object = {}) => {
     const steps = (name: string) => [get('one', `{{vars.${name}}}`)]
     return {
+      name: 'shop',
       vars: { [a]: '1' },
       headers,
       scenarios: { a: { load, steps: steps(a) }, b: { load, vars: { [b]: '2' }, steps: steps(b) } },

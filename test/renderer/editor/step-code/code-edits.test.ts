@@ -141,5 +141,5 @@ test('an imported collection brings its code, and a pasted command leaves that o
   importInto(form, { ...imported, format: 'postman' }, false)
   expect(saved()).toMatchObject({ code: BOOKS.code, steps: imported.spec.steps })
   importInto(form, { ...imported, spec: editedTree({ load, request }).opened, format: 'curl' }, false)
-  expect(saved()).toMatchObject({ code: BOOKS.code, steps: [{ request }] })
+  expect(saved()).toMatchObject({ code: BOOKS.code, steps: [{ request, groups: ['Books'] }, { name: 'b' }] })
 })

@@ -17,7 +17,7 @@ export function isCopied({ format, whole, spec }: Pasted): boolean {
 
 /** The import does not know the task, so it has taken the names of its values for text. */
 export function withKnownVariables(spec: TaskSpec, data: readonly { name: string }[]): TaskSpec {
-  const groups = ['vars', 'draw', 'step', ...data.map(({ name }) => name)].map(RegExp.escape).join('|')
+  const groups = ['vars', 'draw', 'step', ...data.map(({ name }) => name)].map((one) => RegExp.escape(one)).join('|')
   const escaped = new RegExp(String.raw`\{\{'\{\{'\}\}(?=\s*(?:raw |json )?(?:${groups})\.[\w.-]+\s*\}\})`, 'g')
   return mapStrings(spec, (text) => text.replace(escaped, '{{'))
 }

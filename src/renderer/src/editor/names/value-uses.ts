@@ -70,11 +70,19 @@ function scriptChange(group: Group, name: string, isOnlyOne: boolean): Change {
   return (text, _, to) => text.replace(pattern, () => to)
 }
 
+/** Whether a name means something else without `step.` before it. */
+function isBuiltIn(name: string): boolean {
+  const [first = ''] = name.split('.')
+  return (
+    /^(?:vars|env|draw|step|raw|json|body|path)$/.test(first) || (first === name && parseTemplate(`{{${name}}}`).ok)
+  )
+}
+
 function textChange(group: Group, name: string, isOnlyOne: boolean): Change {
   // The field of a list has the number of an item in between: `items.0.id`.
   const path = name
     .split('.')
-    .map(RegExp.escape)
+    .map((one) => RegExp.escape(one))
     .join(String.raw`(\.\d+)?\.`)
   const word = (start: string, end: string): RegExp =>
     new RegExp(String.raw`'[^']*'|"[^"]*"|(?<![^\s(])(${start})${path}(?=${end})`, 'g')
@@ -82,8 +90,6 @@ function textChange(group: Group, name: string, isOnlyOne: boolean): Change {
   const whole = group === 'data' ? word('', String.raw`\.`) : word(String.raw`${group}\.`, END)
   // `{{token}}` is short for `{{step.token}}`, and `{{json users}}` is a whole row.
   const short = word('', group === 'data' ? String.raw`\s*$` : END)
-  const isBuiltIn =
-    /^(?:vars|env|draw|step|raw|json|body|path)$/.test(name) || (!name.includes('.') && parseTemplate(`{{${name}}}`).ok)
   const ofPostman = nameInCode(group, name, String.raw`^\s*pm\s+['"]?`, String.raw`['"]?\s*$`)
   const replaced = (text: string, pattern: RegExp, to: string): string =>
     text.replace(pattern, (match, start: string | undefined, item: unknown) =>
@@ -93,9 +99,11 @@ function textChange(group: Group, name: string, isOnlyOne: boolean): Change {
   function inBraces(inner: string, to: string): string {
     if (/^\s*pm\s/.test(inner)) return isOnlyOne ? inner.replace(ofPostman, () => to) : inner
     if (!TAKES_NAMES.test(inner) && /\s/.test(inner.trim())) return inner
-    const hasShort = group === 'step' ? !isBuiltIn : group === 'data' && /^\s*json\s/.test(inner)
+    const hasShort = group === 'step' ? !isBuiltIn(name) : group === 'data' && /^\s*json\s/.test(inner)
     const changed = replaced(inner, whole, to)
-    return hasShort && changed === inner ? replaced(inner, short, to) : changed
+    return hasShort && changed === inner
+      ? replaced(inner, short, group === 'step' && isBuiltIn(to) ? `step.${to}` : to)
+      : changed
   }
 
   return (text, key, to) => {
