@@ -115,18 +115,17 @@ watch(
 watch(
   () => route.query.again,
   async (again) => {
-    if (again === undefined) return
-    const id = await draft.flush().catch(() => null)
-    if (id === null) return jumpTo(draft.taskPath('request.url'))
-    await router.replace({ name: 'task', params: { id } })
-    await router.push({ name: 'new-task' })
+    if (again !== undefined && (await imports.leaveForNew()) === null) await jumpTo(draft.taskPath('request.url'))
   },
 )
 // Imports what is pasted or dropped outside the editor while a new task, or the task to update, is open.
 watch(
   () => tasks.pasted,
-  () => {
-    if (!draft.isLoading && props.id === draft.id && draft.id === (tasks.pasted?.updates ?? null)) importPasted()
+  async (pasted) => {
+    if (pasted === null || draft.isLoading || props.id !== draft.id || draft.id !== (pasted.updates ?? null)) return
+    if (draft.id !== null || draft.state === 'new') importPasted()
+    // What the new task has so far is saved, or else set aside.
+    else if ((await imports.leaveForNew()) === null) opened = open(null)
   },
 )
 onBeforeUnmount(() => void draft.leave())

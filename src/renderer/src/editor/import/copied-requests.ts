@@ -41,3 +41,10 @@ export function givenSettings(transport: TransportSpec): [string, unknown][] {
   const others = defaultTaskSpec('').transport
   return Object.entries(transport).filter(([name, value]) => !isSame(value, others[name as keyof TransportSpec]))
 }
+
+/** The names of the connection settings that an import has, but that are not in force. */
+export function settingsLacking(inForce: TransportSpec, { spec }: Pasted): string[] {
+  return givenSettings(spec.transport).flatMap(([name, value]) =>
+    isSame(value, Reflect.get(inForce, name)) ? [] : name,
+  )
+}

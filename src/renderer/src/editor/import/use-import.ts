@@ -1,4 +1,5 @@
 import { computed, onScopeDispose, reactive, ref, shallowRef, watch, type Ref } from 'vue'
+import { useRouter } from 'vue-router'
 import type { ImportInput } from '../../../../shared/contract/contract.ts'
 import { isCollectionFormat } from '../../../../shared/imports/collection-formats.ts'
 import { needsDecision } from '../../../../shared/imports/marks.ts'
@@ -8,15 +9,14 @@ import { asksForServer, asksForValue, hasReason, kindOfReason, reasonOf } from '
 import type { StartWarning } from '../../../../shared/task/preparation.ts'
 import { useText } from '../../locales/use-text.ts'
 import { isK6Script } from '../../../../shared/imports/k6-script.ts'
-import { isSame } from '../../../../shared/plain-input.ts'
 import { usePostmanFiles } from '../../stores/postman-files.ts'
 import { thresholdText } from '../checks/threshold-form.ts'
 import { fitsInto, type TaskForm } from '../draft/task-form.ts'
 import type { ScenarioForm } from '../scenarios/scenario-form.ts'
-import { givenSettings } from './copied-requests.ts'
+import { settingsLacking } from './copied-requests.ts'
 import { usePaste } from '../../composables/use-paste.ts'
 import { useNotices } from '../../stores/notices.ts'
-import type { Pasted } from '../../stores/tasks.ts'
+import { useTasks, type Pasted } from '../../stores/tasks.ts'
 import { createReads } from '../../stores/reads.ts'
 
 /** The task in the editor, and what is selected in it. */
@@ -24,6 +24,7 @@ interface Target {
   form: TaskForm
   scenario: ScenarioForm | undefined
   selected: number
+  flush: () => Promise<string | null>
 }
 
 /**
@@ -36,8 +37,8 @@ export function useImport(
   isNew: () => boolean,
   fill: (imported: Pasted, wasNew: boolean) => () => void,
 ) {
-  const [{ form }, { parseText, open }, notices, reads] = [draft, usePaste(), useNotices(), createReads()]
-  const postman = usePostmanFiles()
+  const [{ form }, postman, tasks, notices] = [draft, usePostmanFiles(), useTasks(), useNotices()]
+  const [{ paste, outdate }, leaveForNew] = [usePasteInto(draft, isNew, accept), useNewTask(draft)]
   /** The last import, while its message is shown. */
   const reported = shallowRef<Pasted | null>(null)
   /** False once the user has changed the task, because Undo would discard those changes too. */
@@ -68,11 +69,7 @@ export function useImport(
   function fillAndReport(imported: Pasted): void {
     restore = fill(imported, wasNew)
     postman.shown = imported
-    const inForce = draft.scenario?.transport ?? form.transport
-    const lost = givenSettings(imported.spec.transport).filter(
-      ([name, value]) => !isSame(value, Reflect.get(inForce, name)),
-    )
-    lostSettings.value = lost.map(([name]) => name)
+    lostSettings.value = settingsLacking(draft.scenario?.transport ?? form.transport, imported)
     reported.value = imported.taken.length + imported.skipped.length === 0 ? null : imported
     const isKept = wasNew && imported.whole !== true && imported.spec.thresholds.length === 0
     keptThresholds.value = isKept ? form.thresholds.map(thresholdText) : []
@@ -87,42 +84,54 @@ export function useImport(
     if (skipped.length === 0 && text === undefined && recording === undefined) close()
   }
 
-  function undo(): void {
-    restore()
-    if (edits !== null) Object.assign(form, edits)
+  /** A task that the import has created goes with it. */
+  async function undo(): Promise<void> {
     close()
+    const created = wasNew && edits === null ? await leaveForNew() : null
+    if (created !== null) return void (await tasks.remove(created).catch(notices.showError))
+    restore()
+    Object.assign(form, edits)
   }
 
   function close(): void {
     reported.value = null
   }
 
-  /** Imports a command or an export that was pasted into the URL of the selected step. */
-  async function paste(text: string): Promise<void> {
-    const take = (imported: Pasted): void => {
-      if (isNew() || fitsInto(form, imported, draft.scenario)) accept({ ...imported, step: draft.selected })
-      else open(imported, !isK6Script(text)).catch(notices.showError)
-    }
-    await reads.read(parseText(text), (imported) => imported !== null && take(imported), notices.showError)
-  }
-
   /** Call this when another task is opened, which must not get what was pasted into this one. */
   function forget(): void {
-    reads.outdate()
+    outdate()
     postman.shown = null
     close()
   }
   onScopeDispose(forget)
 
-  const state = {
-    reported,
-    canUndo,
-    keptThresholds,
-    lostSettings,
-    notes: useNotes(reported, form),
-    intoNewTask: () => wasNew,
+  const state = { reported, canUndo, keptThresholds, lostSettings, notes: useNotes(reported, form) }
+  return { ...state, intoNewTask: () => wasNew, accept, replace, undo, close, forget, paste, leaveForNew }
+}
+
+/** Imports a command or an export that was pasted into the URL of the selected step. */
+function usePasteInto(draft: Target, isNew: () => boolean, accept: (imported: Pasted) => void) {
+  const [{ parseText, open }, notices, reads] = [usePaste(), useNotices(), createReads()]
+  async function paste(text: string): Promise<void> {
+    const take = (imported: Pasted): void => {
+      if (isNew() || fitsInto(draft.form, imported, draft.scenario)) accept({ ...imported, step: draft.selected })
+      else open(imported, !isK6Script(text)).catch(notices.showError)
+    }
+    await reads.read(parseText(text), (imported) => imported !== null && take(imported), notices.showError)
   }
-  return { ...state, accept, replace, undo, close, forget, paste }
+  return { paste, outdate: () => reads.outdate() }
+}
+
+/** Returns a function that saves the task, opens a new one and returns the former id. An incomplete task stays open. */
+function useNewTask(draft: Target): () => Promise<string | null> {
+  const router = useRouter()
+  return async () => {
+    const id = await draft.flush().catch(() => null)
+    if (id === null) return null
+    await router.replace({ name: 'task', params: { id } })
+    await router.push({ name: 'new-task' })
+    return id
+  }
 }
 
 export type Imports = ReturnType<typeof useImport>
