@@ -264,6 +264,7 @@ const LAYERS: Record<string, string[]> = {
     'script',
     'try',
     'tree',
+    'names',
     'import',
     'draft',
     'strips',

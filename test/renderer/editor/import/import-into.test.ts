@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { importText } from '../../../../src/main/imports/import-text.ts'
-import { fitsInto, importInto } from '../../../../src/renderer/src/editor/draft/task-form.ts'
+import { fitsInto } from '../../../../src/renderer/src/editor/import/pasted-requests.ts'
+import { importInto } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { editedTree, load, step } from '../tree/edited-tree.ts'
 
 const read = (text: string) => importText({ format: 'auto', text })

@@ -8,7 +8,7 @@ import type { Pair } from '../fields/pairs.ts'
 import PairTable from '../fields/PairTable.vue'
 import SecretField from '../fields/SecretField.vue'
 import SectionTitle from '../fields/SectionTitle.vue'
-import { useRename } from '../names/use-rename.ts'
+import { useRename } from '../fields/use-rename.ts'
 import type { DrawRow } from './draw-form.ts'
 import DrawTable from './DrawTable.vue'
 

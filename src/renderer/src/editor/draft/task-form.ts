@@ -1,4 +1,3 @@
-import { isSame } from '../../../../shared/plain-input.ts'
 import { MASK } from '../../../../shared/task/masking.ts'
 import { ownMetricsOf } from '../../../../shared/task/thresholds/own-metrics.ts'
 import type { Protocol } from '../../../../shared/task/protocol.ts'
@@ -16,7 +15,7 @@ import { dataInput, dataRows, type DataRow } from '../data/data-form.ts'
 import { drawInput, drawRows, type DrawRow } from '../data/draw-form.ts'
 import { filled } from '../fields/filled.ts'
 import { byName, named, pairsOf, type Pair } from '../fields/pairs.ts'
-import { fillStep, givenSettings, isCopied, withKnownVariables } from '../import/copied-requests.ts'
+import { fillStep, givenSettings, isCopied, VALUE_LISTS, withKnownVariables } from '../import/pasted-requests.ts'
 import { loadForm, loadInput } from '../load/load-form.ts'
 import {
   monitorForm,
@@ -164,18 +163,6 @@ export function importInto(form: TaskForm, pasted: Pasted, isNew: boolean, scena
     Object.assign(form, { load, checks }, thresholds.length > 0 && { thresholds, abortOnFail })
   }
   makeStepsForCode(form)
-}
-
-const VALUE_LISTS = ['vars', 'env', 'draw', 'data', 'rateLimits'] as const
-
-/** Whether an import takes nothing from a task but the request into which it is pasted. If not, it is a task of its own. */
-export function fitsInto(form: TaskForm, pasted: Pasted, scenario?: ScenarioForm): boolean {
-  if (isCopied(pasted)) return true
-  const { script, scenarios, ...imported } = taskForm(pasted.spec)
-  if (pasted.whole === true || script !== null || scenarios.length > 0 || (scenario ?? form).stepwise) return false
-  return VALUE_LISTS.every((list) =>
-    imported[list].every((added) => form[list].every((row) => row.name !== added.name || isSame(row, added))),
-  )
 }
 
 /** The settings that the import does not have stay as they are. */

@@ -3,7 +3,7 @@ import { computed, reactive } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
-import { useRename } from '../names/use-rename.ts'
+import { useRename } from './use-rename.ts'
 import { useFieldProblems } from './field-problems.ts'
 import type { Pair } from './pairs.ts'
 

@@ -11,9 +11,9 @@ import { useText } from '../../locales/use-text.ts'
 import { isK6Script } from '../../../../shared/imports/k6-script.ts'
 import { usePostmanFiles } from '../../stores/postman-files.ts'
 import { thresholdText } from '../checks/threshold-form.ts'
-import { fitsInto, type TaskForm } from '../draft/task-form.ts'
+import type { NamedForm } from '../names/name-lists.ts'
 import type { ScenarioForm } from '../scenarios/scenario-form.ts'
-import { settingsLacking } from './copied-requests.ts'
+import { fitsInto, settingsLacking } from './pasted-requests.ts'
 import { usePaste } from '../../composables/use-paste.ts'
 import { useNotices } from '../../stores/notices.ts'
 import { useTasks, type Pasted } from '../../stores/tasks.ts'
@@ -21,7 +21,7 @@ import { createReads } from '../../stores/reads.ts'
 
 /** The task in the editor, and what is selected in it. */
 interface Target {
-  form: TaskForm
+  form: NamedForm
   scenario: ScenarioForm | undefined
   selected: number
   flush: () => Promise<string | null>
@@ -139,7 +139,7 @@ export type Imports = ReturnType<typeof useImport>
 const FEW_NOTES = 4
 
 /** What the import has left out or changed. A made-up server comes first, so that it is never folded away. */
-function useNotes(reported: Readonly<Ref<Pasted | null>>, form: TaskForm) {
+function useNotes(reported: Readonly<Ref<Pasted | null>>, form: NamedForm) {
   const { language } = useText()
   const isUnfolded = ref(false)
   watch(reported, () => (isUnfolded.value = false))

@@ -1,11 +1,11 @@
 import { watch } from 'vue'
 import { withNames } from '../../../../shared/task/monitors/monitor-names.ts'
 import type { SeriesParts } from '../checks/series-row.ts'
-import type { TaskForm } from '../draft/task-form.ts'
+import type { NamedForm } from './name-lists.ts'
 import type { MonitorForm } from '../monitors/monitor-form.ts'
 
 /** Renames monitors in their thresholds. A monitor without a name is named after its URL, so that renames it too. */
-export function followMonitorNames(form: Pick<TaskForm, 'monitors' | 'thresholds'>): void {
+export function followMonitorNames(form: Pick<NamedForm, 'monitors' | 'thresholds'>): void {
   // A name that is being typed can be that of another monitor for a moment, so each threshold remembers its monitor.
   const owners = new WeakMap<SeriesParts, { monitor: MonitorForm | undefined; name: string }>()
 

@@ -2,8 +2,19 @@ import { problem, type Problem } from '../../../../shared/errors.ts'
 import { msg } from '../../../../shared/messages/en/monitors.ts'
 import { joinPath } from '../../../../shared/plain-input.ts'
 import { dataPath } from '../../../../shared/task/data/data-text.ts'
-import type { TaskForm } from '../draft/task-form.ts'
+import type { ImportRecord } from '../../../../shared/task/import-record.ts'
+import type { Pair } from '../fields/pairs.ts'
+import type { LimitRow } from '../load/rate-limit-form.ts'
+import type { JudgedForm } from '../removals/criteria.ts'
 import type { ScenarioForm } from '../scenarios/scenario-form.ts'
+import type { ValuesForm } from '../tree/carried-parts.ts'
+
+/** The parts of the form that have names, or use them. */
+export interface NamedForm extends JudgedForm, ValuesForm {
+  tags: Pair[]
+  rateLimits: LimitRow[]
+  imported: ImportRecord | null | undefined
+}
 
 /** Rows whose names must differ, and the path of the field that shows the problem of one. */
 type NameList = [rows: readonly { name: string }[], pathOf: (name: string, index: number) => string]
@@ -12,7 +23,7 @@ const inObject = (path: string) => (name: string) => joinPath(path, name)
 const inList = (path: string) => (_: string, index: number) => `${joinPath(path, index)}.name`
 
 /** Reports each name that an earlier row of its list has too. Headers and fields of a request may be repeated. */
-export function repeatedNames(form: TaskForm): Problem[] {
+export function repeatedNames(form: NamedForm): Problem[] {
   return listsOf(form).flatMap(([rows, pathOf]) => {
     const seen = new Set<string>()
     return rows.flatMap((row, i) => {
@@ -24,7 +35,7 @@ export function repeatedNames(form: TaskForm): Problem[] {
   })
 }
 
-function listsOf(form: TaskForm): NameList[] {
+function listsOf(form: NamedForm): NameList[] {
   const ofMonitors = form.monitors.flatMap(({ labels, headers, series }, i): NameList[] => [
     [labels, inObject(`monitors[${i}].labels`)],
     [headers, inObject(`monitors[${i}].headers`)],
@@ -45,7 +56,7 @@ function listsOf(form: TaskForm): NameList[] {
   ]
 }
 
-function ownLists(owner: TaskForm | ScenarioForm, at: string, hasRequests: boolean): NameList[] {
+function ownLists(owner: NamedForm | ScenarioForm, at: string, hasRequests: boolean): NameList[] {
   const steps = hasRequests && owner.stepwise ? owner.steps : []
   const scopes = Object.entries(owner.code.variables ?? {})
   return [

@@ -1,19 +1,32 @@
 import { fieldOwner } from '../../../../shared/task/expressions/field-names.ts'
 import { isVariableName } from '../../../../shared/task/schema/parts/names-schema.ts'
 import { renameInThresholds } from '../checks/threshold-form.ts'
-import type { TaskForm } from '../draft/task-form.ts'
+import type { NamedForm } from './name-lists.ts'
 import type { ScenarioForm } from '../scenarios/scenario-form.ts'
 import type { ExtractRow } from '../steps/extract-form.ts'
 import { allNodes, assignedBy, nodesIn, SECTIONS, type FlowNode } from '../steps/flow-form.ts'
 import { thresholdsOfValue } from '../steps/value-metrics.ts'
-import type { Naming, Renamed } from './rename.ts'
 import { usesIn, valueUses, type Group, type Use } from './value-uses.ts'
 
 /** Which parts of a task see a variable, a secret, a drawn or extracted value, or a data file. */
 
-export type Workload = TaskForm | ScenarioForm
+export type Renamed = ({ name: string } | FlowNode) & { usedAs?: string }
 
-export function workloadsOf(form: TaskForm): Workload[] {
+/** The rules for the name of one row. */
+export interface Naming {
+  isValid: (name: string) => boolean
+  /** Another row has the name, and that is an error. */
+  isTaken: (name: string) => boolean
+  /** The task has the name in another meaning. It becomes that of the row only if the user ends with it. */
+  isInUse: (name: string) => boolean
+  move: (from: string, to: string) => void
+  /** What an empty name stands for. */
+  fallback?: string
+}
+
+export type Workload = NamedForm | ScenarioForm
+
+export function workloadsOf(form: NamedForm): Workload[] {
   return form.scenarios.length === 0 ? [form] : form.scenarios
 }
 
@@ -40,12 +53,22 @@ export function knownName(row: Renamed): string {
 }
 
 /** What the scenarios of a task share. */
-function sharedParts({ headers, auth, transport, code, checks, thresholds, vars, draw, monitors }: TaskForm): object[] {
+function sharedParts({
+  headers,
+  auth,
+  transport,
+  code,
+  checks,
+  thresholds,
+  vars,
+  draw,
+  monitors,
+}: NamedForm): object[] {
   return [headers, auth, transport, code, checks, thresholds, vars, draw, monitors]
 }
 
 /** All other parts with texts. */
-function ownParts(form: TaskForm, workload: Workload): object[] {
+function ownParts(form: NamedForm, workload: Workload): object[] {
   const { headers, auth, transport, code, checks, thresholds, vars, draw, steps, flow } = workload
   const settings = workload === form ? [] : [headers, auth ?? {}, transport ?? {}, code, checks, thresholds, vars, draw]
   return [...settings, steps, allNodes(flow)]
@@ -57,7 +80,7 @@ export function providersIn({ steps, flow }: Workload): (ExtractRow | FlowNode)[
   return [...steps.flatMap(({ extract }) => extract), ...nodes]
 }
 
-function usesOf(form: TaskForm, parts: readonly object[], group: Group, name: string): Use[] {
+function usesOf(form: NamedForm, parts: readonly object[], group: Group, name: string): Use[] {
   const owners = [form, ...form.scenarios]
   const has = (rows: readonly Renamed[]): boolean => rows.some((row) => knownName(row) === name)
   const sets = new RegExp(String.raw`\bpm\.(\w+)\.set\(\s*['"\x60]${RegExp.escape(name)}['"\x60]`, 'g')
@@ -80,8 +103,8 @@ function apply(uses: readonly Use[], to: string): void {
 }
 
 /** A row of `vars`, `draw`, `env` or `data`. @param owner the task, or the scenario that has the row. */
-export function valueNaming(form: TaskForm, owner: Workload, group: Exclude<Group, 'step'>, row: Renamed): Naming {
-  const rowsOf = (one: Workload): Renamed[] => (one as Partial<TaskForm>)[group] ?? []
+export function valueNaming(form: NamedForm, owner: Workload, group: Exclude<Group, 'step'>, row: Renamed): Naming {
+  const rowsOf = (one: Workload): Renamed[] => (one as Partial<NamedForm>)[group] ?? []
   const others = [form, ...form.scenarios].flatMap(rowsOf).filter((one) => one !== row)
   const everywhere = [...sharedParts(form), ...workloadsOf(form).flatMap((one) => ownParts(form, one))]
   return {
@@ -114,7 +137,7 @@ export function valueNaming(form: TaskForm, owner: Workload, group: Exclude<Grou
 }
 
 /** An extraction, or a part of the flow that gives a value. */
-export function stepValueNaming(form: TaskForm, workload: Workload, row: ExtractRow | FlowNode): Naming {
+export function stepValueNaming(form: NamedForm, workload: Workload, row: ExtractRow | FlowNode): Naming {
   const siblings = workload.steps.find(({ extract }) => extract.includes(row as ExtractRow))?.extract ?? []
   const named = (one: Workload, name: string): (ExtractRow | FlowNode)[] =>
     providersIn(one).filter((other) => other !== row && knownName(other) === name)

@@ -1,10 +1,12 @@
+import { onScopeDispose, provide } from 'vue'
 import { MASK, renamedMask } from '../../../../shared/task/masking.ts'
 import { renameInThresholds } from '../checks/threshold-form.ts'
 import { codeFor, scriptText, type CodeForm, type ScriptHolder } from '../code/code-form.ts'
-import type { TaskForm } from '../draft/task-form.ts'
+import type { NamedForm } from './name-lists.ts'
+import { RENAME } from '../fields/use-rename.ts'
 import { limitNames } from '../load/rate-limit-form.ts'
 import { replaceAwaited } from '../scenarios/scenario-form.ts'
-import { allNodes, stepName, type FlowNode } from '../steps/flow-form.ts'
+import { allNodes, stepName } from '../steps/flow-form.ts'
 import type { StepForm } from '../steps/step-form.ts'
 import {
   knownName,
@@ -14,6 +16,8 @@ import {
   typedName,
   valueNaming,
   workloadsOf,
+  type Naming,
+  type Renamed,
   type Workload,
 } from './named-values.ts'
 import { usesIn } from './value-uses.ts'
@@ -23,21 +27,15 @@ import { usesIn } from './value-uses.ts'
  * texts use. The uses then keep the last name that was the row's alone, and the row remembers it in `usedAs`.
  */
 
-export type Renamed = ({ name: string } | FlowNode) & { usedAs?: string }
-
-/** The rules for the name of one row. */
-export interface Naming {
-  isValid: (name: string) => boolean
-  /** Another row has the name, and that is an error. */
-  isTaken: (name: string) => boolean
-  /** The task has the name in another meaning. It becomes that of the row only if the user ends with it. */
-  isInUse: (name: string) => boolean
-  move: (from: string, to: string) => void
-  /** What an empty name stands for. */
-  fallback?: string
+/** A name is final when its field is left, or when a click has removed the row that had it too. */
+export function provideRenaming(form: NamedForm): void {
+  provide(RENAME, (row, typed) => rename(form, row as Renamed, typed))
+  const ending = new AbortController()
+  for (const type of ['focusout', 'click']) addEventListener(type, () => settleNames(form), { signal: ending.signal })
+  onScopeDispose(() => ending.abort())
 }
 
-export function rename(form: TaskForm, row: Renamed, typed: string): void {
+export function rename(form: NamedForm, row: Renamed, typed: string): void {
   const naming = namingOf(form, row)
   if (naming !== null) row.usedAs = knownName(row) || (naming.fallback ?? '')
   setName(row, typed)
@@ -45,7 +43,7 @@ export function rename(form: TaskForm, row: Renamed, typed: string): void {
 }
 
 /** To be called when the user has ended typing. */
-export function settleNames(form: TaskForm): void {
+export function settleNames(form: NamedForm): void {
   const ofWorkloads = workloadsOf(form).flatMap((one) => [
     ...one.steps,
     ...allNodes(one.flow),
@@ -74,12 +72,12 @@ function follow(row: Renamed, naming: Naming, isFinal: boolean): void {
 }
 
 /** Null for a row that nothing can use. */
-function namingOf(form: TaskForm, row: Renamed): Naming | null {
+function namingOf(form: NamedForm, row: Renamed): Naming | null {
   const isIn = (rows: readonly object[]): boolean => rows.includes(row)
   if (isIn(form.scenarios)) return scenarioNaming(form, row)
   if (isIn(form.rateLimits)) return limitNaming(form, row)
   if (isIn(form.data)) return valueNaming(form, form, 'data', row)
-  if (isIn(form.env)) return secretNaming(form, row as TaskForm['env'][number])
+  if (isIn(form.env)) return secretNaming(form, row as NamedForm['env'][number])
   for (const owner of [form, ...form.scenarios]) {
     const group = (['vars', 'draw'] as const).find((one) => isIn(owner[one]))
     if (group !== undefined) return valueNaming(form, owner, group, row)
@@ -104,7 +102,7 @@ function isJudged({ thresholds }: Workload, name: string): boolean {
 }
 
 /** The screens have only a mask of a stored secret, so that must say which one it stands for. */
-function secretNaming(form: TaskForm, row: TaskForm['env'][number]): Naming {
+function secretNaming(form: NamedForm, row: NamedForm['env'][number]): Naming {
   const naming = valueNaming(form, form, 'env', row)
   return {
     ...naming,
@@ -120,7 +118,7 @@ function secretNaming(form: TaskForm, row: TaskForm['env'][number]): Naming {
   }
 }
 
-function scenarioNaming(form: TaskForm, row: Renamed): Naming {
+function scenarioNaming(form: NamedForm, row: Renamed): Naming {
   return {
     ...among(form.scenarios, row),
     isInUse: (name) => isJudged(form, name),
@@ -131,7 +129,7 @@ function scenarioNaming(form: TaskForm, row: Renamed): Naming {
   }
 }
 
-function limitNaming(form: TaskForm, row: Renamed): Naming {
+function limitNaming(form: NamedForm, row: Renamed): Naming {
   const fields = workloadsOf(form).flatMap(({ steps, flow }) => [
     ...steps.map((step) => [step, 'rateLimit'] as const),
     ...allNodes(flow).flatMap((node) => (node.kind === 'rateLimit' ? [[node, 'value'] as const] : [])),
@@ -155,7 +153,7 @@ function limitNaming(form: TaskForm, row: Renamed): Naming {
 }
 
 /** A step or a transaction. */
-function partNaming(form: TaskForm, workload: Workload, row: Renamed): Naming {
+function partNaming(form: NamedForm, workload: Workload, row: Renamed): Naming {
   const { steps, flow, code, thresholds } = workload
   const step = steps.find((one) => one === row)
   return {

@@ -5,7 +5,7 @@ import SwitchField from '../../components/SwitchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
 import { assignedBy } from '../steps/flow-form.ts'
-import { useRename } from '../names/use-rename.ts'
+import { useRename } from '../fields/use-rename.ts'
 import type { TreeRow } from './tree-rows.ts'
 
 /** For each kind: the label of its first field, and its other fields. */

@@ -5,14 +5,28 @@ import type { TaskSpec, TransportSpec } from '../../../../shared/task/task.ts'
 import { COPIED } from '../../composables/reimport.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 import type { AuthForm } from '../connection/auth-form.ts'
+import type { NamedForm } from '../names/name-lists.ts'
 import { allNodes } from '../steps/flow-form.ts'
 import type { StepsForm } from '../steps/step-form.ts'
 import { copy, paste } from '../tree/node-edits.ts'
 
-/** Requests that were copied as commands, and are pasted into a task. */
+/** What becomes of requests that are pasted into a task. */
+
+export const VALUE_LISTS = ['vars', 'env', 'draw', 'data', 'rateLimits'] as const
 
 export function isCopied({ format, whole, spec }: Pasted): boolean {
   return whole !== true && (COPIED.includes(format) || (format === 'vegeta' && (spec.steps ?? spec.data) === undefined))
+}
+
+/** Whether an import takes nothing from a task but the request into which it is pasted. If not, it is a task of its own. */
+export function fitsInto(form: NamedForm, pasted: Pasted, workload: StepsForm = form): boolean {
+  const { spec, whole } = pasted
+  if (isCopied(pasted)) return true
+  if (whole === true || (spec.script ?? spec.scenarios) !== undefined || workload.stepwise) return false
+  return VALUE_LISTS.every((list) => {
+    const added = new Map<string, unknown>(Object.entries(spec[list] ?? {}))
+    return form[list].every((row) => !added.has(row.name) || ('value' in row && row.value === added.get(row.name)))
+  })
 }
 
 /** The import does not know the task, so it has taken the names of its values for text. */
