@@ -35,16 +35,16 @@ test('the editor follows its file, asks in a conflict, and shows the error of a 
 
   // Without a URL the change stays a draft, which outlasts the page.
   await url.fill('')
-  write(SHOP.replace('shop', 'theirs'))
+  write(SHOP.replace('/a', '/theirs'))
   await page.reload()
   await url.fill('http://127.0.0.1:9/mine')
-  await page.getByTestId('keep-edit').click()
+  await page.getByTestId('keep-mine').click()
   await expect.poll(() => read(), TIMEOUT).toBe(SHOP.replace('shop', 'pulled').replace('/a', '/mine'))
-  expect(read('shop.conflict.yaml')).toBe(SHOP.replace('shop', 'theirs'))
+  expect(read('shop.conflict.yaml')).toBe(SHOP.replace('/a', '/theirs'))
 
   write(`${SHOP}name: twice\n`)
   await page.getByTestId('broken-file').getByText('line 6').waitFor()
-  await page.getByTestId('file-conflict').waitFor()
+  await page.getByTestId('conflict').waitFor()
   expect(await violations(page)).toEqual([])
 })
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { withSecrets } from '../../src/renderer/src/editor/draft/draft-storage.ts'
+import { withSecrets } from '../../src/renderer/src/editor/draft/form-secrets.ts'
 import { specInput, taskForm } from '../../src/renderer/src/editor/draft/task-form.ts'
 import { upgradeDraft } from '../../src/renderer/src/editor/draft/upgrade-draft.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'

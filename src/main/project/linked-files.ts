@@ -11,7 +11,7 @@ import { isReallyWithin } from '../system/real-paths.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import type { Changes } from './changes.ts'
 import { readInside } from './folder-files.ts'
-import { encodedLike } from './file-encoding.ts'
+import { encodedLike, encodedRows } from './file-encoding.ts'
 import { pathFrom, withRequestFiles, type OpenedFile } from './read-file.ts'
 import { objectsInList, only, without, withoutRepeats } from './task-parts.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
@@ -224,9 +224,11 @@ export class LinkedFiles {
     ) {
       if ('content' in written) return { [format]: written[format], content, ...only(written, 'delimiter') }
       const path = pathFrom(changes.root, this.#path, String(written[format]))
-      // Other tasks may read the file with the same `columns` or `encoding`, which the new content would not fit.
-      if (!('columns' in written || 'encoding' in written)) {
-        changes.replace(path, encodedLike(readInside(changes.root, path), content))
+      // Other tasks may read the file with the same `columns` or `encoding`, so the new content must fit them.
+      const stated = 'encoding' in written ? former.encoding : undefined
+      const bytes = 'columns' in written ? null : encodedRows(readInside(changes.root, path), content, stated)
+      if (bytes !== null) {
+        changes.replace(path, bytes)
         return written
       }
     }

@@ -2,10 +2,11 @@ import { createPinia, setActivePinia } from 'pinia'
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { createApp } from 'vue'
 import { useStart } from '../../../src/renderer/src/composables/use-start.ts'
-import { storeDraft } from '../../../src/renderer/src/editor/draft/draft-storage.ts'
-import { emptyForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
+import { createDraftSlot } from '../../../src/renderer/src/stores/documents/drafts.ts'
+import { draftKey } from '../../../src/renderer/src/stores/draft-key.ts'
 import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
 import { useNotices } from '../../../src/renderer/src/stores/notices.ts'
+import { stubStorage } from '../../support/browser-storage.ts'
 
 // Test files share their modules. Those that another file has loaded would not see these mocks, and the reverse.
 vi.hoisted(() => vi.resetModules())
@@ -23,10 +24,11 @@ beforeEach(() => {
     .provide(BRIDGE, { invoke } as never)
     .use(createPinia())
   setActivePinia(app.config.globalProperties.$pinia)
-  const items = new Map<string, string>()
   vi.useFakeTimers()
-  vi.stubGlobal('localStorage', { getItem: (key: string) => items.get(key) ?? null, setItem: items.set.bind(items) })
-  storeDraft('edited', emptyForm())
+  stubStorage('localStorage')
+  const slot = createDraftSlot()
+  slot.keep(draftKey('edited'), { value: {}, version: '1' })
+  slot.release()
 })
 afterEach(() => {
   vi.useRealTimers()

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { attachFiles } from '../../../src/renderer/src/editor/data/attached-files.ts'
 import { keepWaiting, waitingProblems } from '../../../src/renderer/src/editor/data/data-form.ts'
-import { formWithoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft/draft-storage.ts'
+import { addAccounts } from '../../../src/renderer/src/editor/data/typed-rows.ts'
+import { formWithoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft/form-secrets.ts'
 import { upgradeDraft } from '../../../src/renderer/src/editor/draft/upgrade-draft.ts'
 import { specInput, taskForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
@@ -39,9 +40,18 @@ test.each([
   expect(withSecrets(draft, form)).toEqual(form)
 })
 
-test('a draft asks for a secret file that was never saved', () => {
-  const reloaded = withSecrets(formWithoutSecrets(withUsers(['name'])), null)
+test('a draft asks for a secret file that has replaced the saved one', async () => {
+  const [form, saved] = [withUsers(['name']), withUsers(['name'])]
+  await attachFiles(form.data, [new File(['name\nZoe\nMax\n'], 'u.csv')], {})
+  const reloaded = withSecrets(formWithoutSecrets(form, saved), saved)
+  expect(reloaded.data).toMatchObject([{ content: null, rows: 0 }])
   expect(waitingProblems(reloaded)).toMatchObject([{ hint: 'Add the file again.' }])
+})
+
+test('typed accounts that were never saved lose only their passwords', () => {
+  const [form, saved] = [1, 2].map(() => taskForm(requireTaskSpec({ load, steps })))
+  addAccounts(form.data, 'name,password\nanna,hidden-2\n')
+  expect(withSecrets(formWithoutSecrets(form, saved), saved).data[0].content).toMatch(/^name,password\s+anna,•••\s*$/)
 })
 
 test('a file still waits after the task was edited as text', async () => {

@@ -40,7 +40,9 @@ async function choose(keep: 'mine' | 'theirs'): Promise<void> {
     <AppButton v-if="edited.isComplete" small :disabled="!canCopy" data-testid="keep-theirs" @click="choose('theirs')">
       {{ t('document.keepTheirs') }}
     </AppButton>
-    <AppButton v-else small data-testid="discard-mine" @click="edited.discard()">{{ t('document.discard') }}</AppButton>
+    <AppButton v-if="!edited.isComplete || edited.error" small data-testid="discard-mine" @click="edited.discard()">{{
+      t('document.discard')
+    }}</AppButton>
     <AppButton small :disabled="!canCopy" data-testid="keep-mine" @click="choose('mine')">
       {{ t('document.keepMine') }}
     </AppButton>

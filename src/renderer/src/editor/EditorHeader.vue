@@ -50,8 +50,9 @@ const obstacle = computed(() => {
   return waitingProblems(form)[0] ?? (showAll ? problems[0] : problemAt('name')) ?? saveError?.problems[0]
 })
 const saved = computed(() => {
-  const { saveError, problems, state } = props.draft
-  if (saveError !== null || props.draft.removals.undecided.length > 0) return t('editor.notSaved')
+  const { document, problems, state, removals } = props.draft
+  const isHeldBack = Boolean(document?.error) || document?.lacksSecrets === true || removals.undecided.length > 0
+  if (isHeldBack || state === 'conflict' || state === 'gone') return t('editor.notSaved')
   return t(problems.length > 0 && state === 'edited' ? 'editor.draft' : `editor.${state}`)
 })
 </script>

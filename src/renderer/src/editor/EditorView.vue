@@ -10,7 +10,7 @@ import { useStart } from '../composables/use-start.ts'
 import { codeErrorInQuery, type CodeError } from '../labels/code-error.ts'
 import { useTaskActions } from '../composables/use-task-actions.ts'
 import { useText } from '../locales/use-text.ts'
-import { useNotices } from '../stores/notices.ts'
+import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import ThresholdSettings from './ThresholdSettings.vue'
 import { attachFiles, isDataFile } from './data/attached-files.ts'
@@ -43,8 +43,8 @@ import TaskPages from './TaskPages.vue'
 import { useAttempt } from './try/use-attempt.ts'
 import ReleaseBanner from '../components/ReleaseBanner.vue'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
-import { applyText, keepUnappliedText } from './open-text.ts'
-import FileConflict from '../project/FileConflict.vue'
+import DocumentBanner from '../components/DocumentBanner.vue'
+import BrokenFiles from '../project/BrokenFiles.vue'
 import ScriptAttempt from './try/ScriptAttempt.vue'
 import { createReads } from '../stores/reads.ts'
 import LoadedServers from '../components/LoadedServers.vue'
@@ -92,6 +92,7 @@ const isChoosingLoad = ref(false)
 /** Why the task cannot be opened. */
 const missing = ref<string | null>(null)
 const root = useTemplateRef<HTMLElement>('root')
+const broken = computed(() => tasks.project.broken.filter(({ id }) => id === draft.id))
 const reads = createReads()
 let opened = Promise.resolve()
 
@@ -107,7 +108,6 @@ watch(
   () => draft.id,
   (id, former) => {
     const isLeft = former === null && props.id !== null
-    if (id !== null && id !== props.id) keepUnappliedText(draft, former)
     if (id !== null && id !== props.id && !isLeft) void router.replace({ name: 'task', params: { id } })
   },
 )
@@ -158,8 +158,6 @@ async function open(id: string | null): Promise<void> {
   )
   if (!isOpen) return
   script.restart()
-  // Changes within the tick in which a task opens are not saved.
-  if (tasks.pasted?.updates !== undefined) await nextTick()
   if (route.query.focus === 'thresholds') draft.page = 'load'
   else if (!importPasted() && draft.form.script === null && draft.request.url === '')
     void jumpTo(draft.taskPath('request.url'))
@@ -200,7 +198,7 @@ function chooseLoad(): Promise<void> {
 }
 
 async function whenSaved(action: (id: string) => unknown): Promise<void> {
-  if (!(await applyText(draft)) || starting.value || !isComplete()) return
+  if (!(await applyText()) || starting.value || !isComplete()) return
   if (draft.removals.undecided.length > 0) return notes.value?.focus()
   starting.value = true
   await script.settled()
@@ -210,13 +208,21 @@ async function whenSaved(action: (id: string) => unknown): Promise<void> {
   }
   try {
     const id = await draft.flush()
-    if (id !== null) await action(id)
+    if (id === null) notices.show({ level: 'warn', text: t('editor.chooseFirst') }, UNDO_MS)
+    else await action(id)
   } catch (error) {
     notices.showError(error)
     const [refused] = draft.saveError?.problems ?? []
     if (refused !== undefined) void jumpTo(refused.path)
   }
   starting.value = false
+}
+
+/** Applies what was typed in the YAML view. If that is not possible, shows it and returns false. */
+async function applyText(): Promise<boolean> {
+  if (draft.form.typed !== null) await draft.flush().catch(() => null)
+  if (draft.form.typed !== null) draft.page = 'yaml'
+  return draft.form.typed === null
 }
 
 /** Stops a task during its setup, when it has no run to show yet. */
@@ -228,9 +234,10 @@ function stopStarting(): void {
 async function sendOnce(): Promise<void> {
   await script.settled()
   if (script.problems.length > 0) return jumpTo('script')
-  // A saved script of a project can open all files of its folder. The header shows a save that fails.
-  if (draft.form.script !== null && draft.id !== null) await draft.flush().catch(() => null)
-  if (!(await applyText(draft)) || trying.value || !isComplete() || draft.spec === null) return
+  // A saved script of a project can open all files of its folder, and masks get the saved secrets. The header shows a save that fails.
+  const isAhead = draft.form.script !== null || draft.form.masksOf !== draft.document?.base.version
+  if (isAhead && draft.id !== null) await draft.flush().catch(() => null)
+  if (!(await applyText()) || trying.value || !isComplete() || draft.spec === null) return
   draft.page = 'request'
   if (tried.value !== draft.scenario) attempt.value = null
   tried.value = draft.scenario
@@ -316,7 +323,13 @@ async function drop(event: DragEvent): Promise<void> {
     <RunOptions v-if="isChoosingLoad && draft.id" :id="draft.id" @run="run" @close="isChoosingLoad = false" />
     <ReleaseBanner />
     <SuccessorBanner />
-    <FileConflict :draft="draft" />
+    <DocumentBanner
+      v-if="draft.document"
+      :edited="draft.document"
+      :name="draft.path ?? (draft.form.name || t('editor.task'))"
+      :is-unreadable="broken.length > 0"
+    />
+    <BrokenFiles :files="broken" />
     <ImportStrip
       v-if="imports.reported.value"
       :imported="imports.reported.value"

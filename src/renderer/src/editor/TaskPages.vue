@@ -38,10 +38,15 @@ const tabs = computed(() =>
     label: labelOf(name),
     note: noteOf(name),
     isWarning: name === 'transport',
-    hasProblem: pathsOf(name).some((path) => props.draft.problemAt(path) !== undefined),
+    hasProblem:
+      name === 'yaml' ? hasUnsavedText.value : pathsOf(name).some((path) => props.draft.problemAt(path) !== undefined),
     hasWarning: warnedPages.value.includes(name),
-    isUnused: !isPageInUse(name, props.draft.form),
+    isUnused: !isPageInUse(name, props.draft.form) && !(name === 'yaml' && props.draft.form.typed !== null),
   })),
+)
+/** While the user types, the text is only not applied yet. */
+const hasUnsavedText = computed(
+  () => props.draft.form.typed !== null && (props.draft.page !== 'yaml' || Boolean(props.draft.document?.error)),
 )
 /** Of all scenarios. */
 const warnedPages = computed(() => {

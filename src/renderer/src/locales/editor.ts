@@ -45,6 +45,10 @@ export const editorText = {
   'editor.saving': { en: 'saving…', 'zh-CN': '正在保存…' },
   'editor.edited': { en: 'edited', 'zh-CN': '已修改' },
   'editor.draft': { en: 'incomplete draft, kept on this machine', 'zh-CN': '草稿尚未填写完整，仅保留在本机' },
+  'editor.chooseFirst': {
+    en: 'The task is not saved. Answer the question above it first.',
+    'zh-CN': '任务尚未保存。请先回答其上方的问题。',
+  },
   'editor.notSaved': { en: 'not saved', 'zh-CN': '未保存' },
   'editor.filled': { en: 'Imported from {from}: {what}.', 'zh-CN': '已从{from}导入：{what}。' },
   'editor.filledWhole': { en: 'Imported from a task file.', 'zh-CN': '已从任务文件导入。' },

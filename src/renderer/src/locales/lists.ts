@@ -338,19 +338,4 @@ export const listText = {
     'zh-CN': '请用文本编辑器修正。Stampede 不会修改这些文件。',
   },
   'folder.line': { en: 'line {line}', 'zh-CN': '第 {line} 行' },
-  'folder.changed': { en: '{path} was changed while you were editing it.', 'zh-CN': '你编辑期间，{path}已被修改。' },
-  'folder.choose': {
-    en: 'Which version stays in the file? The other one is saved as a copy.',
-    'zh-CN': '文件中保留哪个版本？另一个版本将另存为副本。',
-  },
-  'folder.keepFile': { en: 'Keep the file’s version', 'zh-CN': '保留文件的版本' },
-  'folder.keepEdit': { en: 'Keep my version', 'zh-CN': '保留我的版本' },
-  'folder.saveCopy': { en: 'Save my version as a copy', 'zh-CN': '将我的版本另存为副本' },
-  'folder.unusable': { en: '{path} cannot be read or was removed.', 'zh-CN': '{path}无法读取或已被删除。' },
-  'folder.untouched': { en: 'Your changes are not written to it.', 'zh-CN': '你的修改不会写入该文件。' },
-  'folder.completeFirst': {
-    en: 'Correct the problems of your version first, so that it can be saved.',
-    'zh-CN': '请先修正你的版本中的问题，以便保存。',
-  },
-  'folder.copied': { en: 'The copy is in {paths}.', 'zh-CN': '副本已保存到{paths}。' },
 } as const

@@ -2,9 +2,7 @@ import { nextTick, ref } from 'vue'
 import { useRouter } from 'vue-router'
 import type { Task } from '../../../shared/task/task.ts'
 import { useStart } from '../composables/use-start.ts'
-import { loadDraft, removeDraft } from '../editor/draft/draft-storage.ts'
-import { useTaskEdits } from '../editor/draft/task-edits.ts'
-import { taskForm } from '../editor/draft/task-form.ts'
+import { useOpenTasks } from '../editor/draft/open-tasks.ts'
 import { useText } from '../locales/use-text.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useRecording } from '../stores/recording.ts'
@@ -19,7 +17,7 @@ export type Next = 'run' | 'edit' | 'record'
 export function useFinish(outcome: Outcome) {
   const [recording, tasks, notices, router] = [useRecording(), useTasks(), useNotices(), useRouter()]
   const [{ start }, { t }] = [useStart(), useText()]
-  const taskEdits = useTaskEdits()
+  const openTasks = useOpenTasks()
   const saving = ref(false)
 
   /** Null if a field has a problem, which the review shows. */
@@ -35,10 +33,7 @@ export function useFinish(outcome: Outcome) {
       return null
     }
     const saved = await recording.save(input)
-    if (before !== null) {
-      taskEdits.follow(before, loadDraft(before.id, taskForm(before.spec)))
-      removeDraft(before.id)
-    }
+    if (before !== null) await openTasks.noteReplaced(before)
     return saved
   }
 

@@ -4,7 +4,7 @@ import {
   withAuthSecrets,
   withoutAuthSecrets,
 } from '../../../../src/renderer/src/editor/connection/auth-form.ts'
-import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft/draft-storage.ts'
+import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft/form-secrets.ts'
 import { emptyForm, importInto, specInput, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { SPEC } from '../../synthetic-run.ts'

@@ -4,7 +4,7 @@ import { thresholdRow } from '../../../../src/renderer/src/editor/checks/thresho
 import { followMonitorNames } from '../../../../src/renderer/src/editor/names/monitor-names.ts'
 import { emptyForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { exampleLimit } from '../../../../src/renderer/src/editor/checks/series-row.ts'
-import { formWithoutSecrets, withSecrets } from '../../../../src/renderer/src/editor/draft/draft-storage.ts'
+import { formWithoutSecrets, withSecrets } from '../../../../src/renderer/src/editor/draft/form-secrets.ts'
 import { monitorForm, setMonitorUrl } from '../../../../src/renderer/src/editor/monitors/monitor-form.ts'
 import { MASK, MASKED_KEY } from '../../../../src/shared/task/masking.ts'
 

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { rename } from '../../../../src/renderer/src/editor/names/rename.ts'
 import { nextTick } from 'vue'
-import { createEditHistory, snapshotOf } from '../../../../src/renderer/src/editor/draft/form-history.ts'
+import { snapshotOf } from '../../../../src/renderer/src/stores/documents/form.ts'
+import { editHistory } from '../../../support/edit-history.ts'
 import { applyThreshold, watchRemovals, wayBack } from '../../../../src/renderer/src/editor/removals/removals.ts'
 import { addScenario } from '../../../../src/renderer/src/editor/scenarios/scenario-form.ts'
 import { importInto, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
@@ -26,12 +27,7 @@ function watched(task: object) {
   const { form } = edited
   form.removed = []
   const removals = watchRemovals(form, () => snapshotOf(form))
-  const history = createEditHistory(
-    form,
-    () => null,
-    () => null,
-    removals.skip,
-  )
+  const history = editHistory(form, removals.skip)
   const after = async (edit: (() => unknown) | null): Promise<string[]> => {
     edit!()
     await nextTick()
@@ -51,7 +47,7 @@ test('a deleted transaction leaves its threshold to decide on, and gets it back 
 test('one Undo takes back the edit and its notice, and Redo repeats both', async () => {
   const { at, after, history, saved, opened } = watched(TASK)
   await after(at('transaction').unwrap())
-  expect(history.distanceTo(({ removed }) => removed!.length === 0)).toBe(1)
+  expect(history.steps.past.at(-1)!.value.removed).toEqual([])
   expect(await after(history.undo)).toEqual([])
   expect(saved()).toEqual(opened)
   expect(await after(history.redo)).toEqual(['Save: p95<300ms?'])

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { rename } from '../../../../src/renderer/src/editor/names/rename.ts'
-import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft/draft-storage.ts'
+import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft/form-secrets.ts'
 import {
   addScenario,
   awaitableBy,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { rename } from '../../../../src/renderer/src/editor/names/rename.ts'
-import { createEditHistory } from '../../../../src/renderer/src/editor/draft/form-history.ts'
+import { editHistory } from '../../../support/edit-history.ts'
 import {
   addGroup,
   hasOwnCode,
@@ -24,11 +24,7 @@ const BOOKS = {
 describe('a single request', () => {
   test('becomes one step when it gets code, and a request again on undo', () => {
     const { form, saved, opened } = editedTree({ load, request })
-    const history = createEditHistory(
-      form,
-      () => null,
-      () => null,
-    )
+    const history = editHistory(form)
     setScript(form, form.steps[0]!, 'after', 'done()')
     expect(saved().steps).toMatchObject([{ name: 'step 1', request, after: 'done()' }])
     history.undo()

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { rename } from '../../../../src/renderer/src/editor/names/rename.ts'
 import { nextTick } from 'vue'
-import { createEditHistory } from '../../../../src/renderer/src/editor/draft/form-history.ts'
+import { editHistory } from '../../../support/edit-history.ts'
 import { BLOCKS, allNodes, stepsOf } from '../../../../src/renderer/src/editor/steps/flow-form.ts'
 import { setOnce } from '../../../../src/renderer/src/editor/steps/step-order.ts'
 import { specInput } from '../../../../src/renderer/src/editor/draft/task-form.ts'
@@ -206,14 +206,7 @@ describe('the tree of a task', () => {
 
   test.each([1, 2, 3])('stays whole under random edits, which can all be undone and redone (seed %i)', async (seed) => {
     const { tree, form, saved, opened } = editedTree(SHOP)
-    const [edits, history] = [
-      new TreeEdits(tree),
-      createEditHistory(
-        form,
-        () => null,
-        () => null,
-      ),
-    ]
+    const [edits, history] = [new TreeEdits(tree), editHistory(form)]
     let drawn = 0
     const anyOf = <T>(list: readonly T[]): T => list[Math.floor(seededRandom(seed, drawn++) * list.length)]!
     for (let i = 0; i < 80; i++) {
@@ -240,9 +233,9 @@ describe('the tree of a task', () => {
       expect(new Set(stepsOf(allNodes(flow)))).toEqual(new Set(steps.keys()))
     }
     const edited = specInput(form)
-    while (history.canUndo.value) history.undo()
+    while (history.steps.past.length > 0) history.undo()
     expect(saved()).toEqual(opened)
-    while (history.canRedo.value) history.redo()
+    while (history.steps.future.length > 0) history.redo()
     expect(specInput(form)).toEqual(edited)
   })
 })

@@ -2,7 +2,7 @@ import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { nextTick, reactive } from 'vue'
 import { EditedDocument } from '../../../../src/renderer/src/stores/documents/document.ts'
 import { hasDrafts } from '../../../../src/renderer/src/stores/documents/drafts.ts'
-import { editInForm } from '../../../../src/renderer/src/stores/documents/form.ts'
+import { editInForm, snapshotOf } from '../../../../src/renderer/src/stores/documents/form.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
 import { stubStorage } from '../../../support/browser-storage.ts'
 
@@ -154,4 +154,25 @@ test('a form shows its document, and a change in the same tick as a merge is kep
   expect([form, edited.value]).toEqual([1, 2].map(() => ({ ...FIRST, url: 'b', rate: 2 })))
   edited.undo()
   expect(form).toEqual({ ...FIRST, rate: 2 })
+})
+
+test('typing in one field is one step until the user pauses, and a new change ends Redo', async () => {
+  const { edited } = await openTab()
+  for (const pauseMs of [0, 100, 5000, 100]) {
+    vi.setSystemTime(Date.now() + pauseMs)
+    edited.change({ ...FIRST, url: `${edited.value.url}a` }, { field: 'url' })
+  }
+  edited.undo()
+  expect(edited.value.url).toBe('aaa')
+  edited.change({ ...FIRST, url: 'b' })
+  expect([edited.redo(), edited.value.url]).toEqual([undefined, 'b'])
+})
+
+test('a snapshot copies only the items that have changed', () => {
+  const form = reactive({ steps: [{ request: { url: 'a' } }, { request: { url: 'b' } }] })
+  const before = snapshotOf(form)
+  form.steps[1]!.request.url = 'c'
+  const after = snapshotOf(form)
+  expect(after.steps[0]).toBe(before.steps[0])
+  expect([before, after].map(({ steps }) => steps[1]!.request.url)).toEqual(['b', 'c'])
 })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft/draft-storage.ts'
+import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft/form-secrets.ts'
 import { specInput, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'

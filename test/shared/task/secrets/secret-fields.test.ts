@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { scrubberOf } from '../../../../src/main/engine/request/scrubber.ts'
 import * as file from '../../../../src/main/project/task-secrets.ts'
-import * as draft from '../../../../src/renderer/src/editor/draft/draft-storage.ts'
+import * as draft from '../../../../src/renderer/src/editor/draft/form-secrets.ts'
 import { emptyForm, taskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import {

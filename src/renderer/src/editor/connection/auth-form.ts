@@ -85,9 +85,9 @@ export function ownAuthInput(form: AuthForm | null): { auth?: Record<string, str
   return form === null ? {} : { auth: 'none', ...authInput(form) }
 }
 
-/** Removes secrets. References to variables are not secret and stay. */
+/** Removes secrets. Masks and references to variables are not secret and stay. */
 export function withoutAuthSecrets(form: AuthForm): AuthForm {
-  const secrets = SECRETS.filter((name) => !form[name].includes('{{'))
+  const secrets = SECRETS.filter((name) => !form[name].includes('{{') && form[name] !== MASK)
   return { ...form, ...Object.fromEntries(secrets.map((name) => [name, ''])) }
 }
 

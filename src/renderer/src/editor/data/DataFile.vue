@@ -73,6 +73,7 @@ const hasEncoding = computed(
 const isAwaited = ref(false)
 /** Why the file has no rows. */
 const unread = computed(() => {
+  if (props.row.typed) return messageText(props.row.typed.problem)
   if (props.row.waiting) return explained(props.row.waiting.problem)
   if (!isUnread(props.row) || isAwaited.value) return ''
   const encoding = (props.row.encoding ?? 'utf-8').toUpperCase()
@@ -117,17 +118,26 @@ async function chooseEncoding(encoding: Encoding): Promise<void> {
   await props.readInProject?.().finally(() => (isAwaited.value = false))
 }
 
+const isEditing = ref(false)
+/** The last valid text as it was typed. It is shown as long as the rows are those that it has given. */
+const lastTyped = ref<{ text: string; content: string | null }>()
 /** The rows as text, while they are being edited. */
-const edited = ref<string | null>(null)
+const edited = computed(() => {
+  const { typed, content } = props.row
+  if (typed) return typed.text
+  return !isEditing.value ? null : lastTyped.value?.content === content ? lastTyped.value.text : content
+})
 const canEdit = computed(() => (props.row.content?.length ?? Infinity) <= MAX_EDITED)
 function edit(event: Event): void {
-  edited.value = (event.target as HTMLTextAreaElement).value
-  const refused = rewrite(props.row, edited.value)
-  problem.value = refused === null ? '' : messageText(refused)
+  const text = (event.target as HTMLTextAreaElement).value
+  const refused = rewrite(props.row, text)
+  isEditing.value = true
+  if (refused === null) lastTyped.value = { text, content: props.row.content }
+  else props.row.typed = { text, problem: refused }
 }
 function toggleEditing(): void {
-  edited.value = edited.value === null ? props.row.content : null
-  problem.value = ''
+  isEditing.value = edited.value === null
+  props.row.typed = undefined
 }
 
 /** The secret columns for which the task has only masks. */
@@ -199,10 +209,14 @@ const BRACES = '{{'
         {{ t('data.byPath', { path: row.file }) }}</template
       >
     </p>
-    <p v-if="problem || unread" :class="problem || hasEncoding || row.waiting ? 'bad' : 'warn'" role="alert">
+    <p
+      v-if="problem || unread"
+      :class="problem || hasEncoding || row.waiting || row.typed ? 'bad' : 'warn'"
+      role="alert"
+    >
       {{ problem || unread }}
     </p>
-    <FieldProblem v-if="!row.waiting" :path="path" />
+    <FieldProblem v-if="!row.waiting && !row.typed" :path="path" />
     <FieldProblem v-if="!problemAt(path)" :path="`${path}.mode`" />
     <textarea
       v-if="edited !== null"
@@ -213,6 +227,7 @@ const BRACES = '{{'
       :value="edited"
       :rows="Math.min(16, edited.split('\n').length + 2)"
       :aria-label="t('data.rowsOf', { name: row.name })"
+      :data-path="`${path}.content`"
       data-testid="data-rows"
       @input="edit"
     />

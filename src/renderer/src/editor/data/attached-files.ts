@@ -120,7 +120,7 @@ export function rewrite(row: DataRow, text: string): Problem | null {
   const read = readFileRow(row.file, new TextEncoder().encode(text), [], { delimiter: row.delimiter ?? undefined })
   if (!read.ok) return read.problem
   attached.delete(toRaw(row))
-  Object.assign(row, read.row, usageOf(row))
+  Object.assign(row, read.row, usageOf(row), { encoding: row.encoding })
   return null
 }
 

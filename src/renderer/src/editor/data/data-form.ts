@@ -37,6 +37,8 @@ export interface DataRow {
    * name another file.
    */
   waiting?: Waiting | undefined
+  /** Rows that the user has typed, and that cannot be read. The task is incomplete until they can. */
+  typed?: { text: string; problem: Problem } | undefined
 }
 
 export interface Waiting {
@@ -134,6 +136,7 @@ export function readFileRow(file: string, bytes: Uint8Array, taken: readonly str
       content,
       isHeadless: chosen.header === false,
       waiting: undefined,
+      typed: undefined,
     },
   }
 }
@@ -147,11 +150,12 @@ export function isUnread({ content, rows }: DataRow): boolean {
   return content === null && rows === 0
 }
 
-/** Why the files that wait are not read. A script uses no data files. */
+/** Why the files that wait and the rows that were typed are not read. A script uses no data files. */
 export function waitingProblems({ data, script }: { data: readonly DataRow[]; script: object | null }): Problem[] {
-  return (script === null ? data : []).flatMap(({ name, waiting }) =>
-    waiting ? { ...waiting.problem, path: `${dataPath(name)}.encoding` } : [],
-  )
+  return (script === null ? data : []).flatMap(({ name, waiting, typed }) => {
+    if (typed) return { ...typed.problem, path: `${dataPath(name)}.content` }
+    return waiting ? { ...waiting.problem, path: `${dataPath(name)}.encoding` } : []
+  })
 }
 
 /** A text names only the file of a row that waits. Restores the rest, for rows that were made from such a text. */

@@ -1,19 +1,18 @@
-import { computed, reactive } from 'vue'
+import { computed, reactive, shallowRef } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
 import { joinPath } from '../../../../shared/plain-input.ts'
 import { parseTaskSpec } from '../../../../shared/task/schema/task-schema.ts'
-import type { LoadSpec, ParseResult, TaskSpec, ScenarioSpec } from '../../../../shared/task/task.ts'
-import { createAutosave } from './autosave.ts'
+import type { LoadSpec, TaskSpec, ScenarioSpec } from '../../../../shared/task/task.ts'
+import { createSaving } from './saving.ts'
+import { formProblems, parseForm, taskValue, type TaskValue } from './task-value.ts'
 import { waitingProblems } from '../data/data-form.ts'
 import { createFieldProblems } from '../fields/field-problems.ts'
 import { fieldPath, loadInput, type LoadForm } from '../load/load-form.ts'
-import { repeatedNames } from '../names/name-lists.ts'
 import { createSelection } from './tabs.ts'
-import { emptyForm, importInto, specInput, type TaskForm } from './task-form.ts'
-import { parseWrittenTask } from '../../../../shared/environments/written-task.ts'
+import { importInto, type TaskForm } from './task-form.ts'
 import { useEnvironments } from '../../stores/environments.ts'
 import type { Pasted } from '../../stores/tasks.ts'
-import { snapshotOf } from './form-history.ts'
+import { snapshotOf } from '../../stores/documents/form.ts'
 import { enabledSpec } from '../../../../shared/task/scenarios/enabled-spec.ts'
 import { watchRemovals } from '../removals/removals.ts'
 
@@ -21,9 +20,10 @@ export type Draft = ReturnType<typeof createDraft>
 
 /** Creates the editor's state: the form, the parsed task, its problems, and the selected step and tab. */
 export function createDraft() {
-  const form = reactive<TaskForm>({ ...emptyForm(), removed: [] })
+  const form = reactive<TaskValue>(taskValue(null))
+  const environments = useEnvironments()
   const removals = watchRemovals(form, () => snapshotOf(form))
-  const parsed = computed(() => parseForm(snapshotOf(form)))
+  const parsed = computed(() => parseForm(snapshotOf(form), environments.all))
   /** Null while the form is incomplete. */
   const spec = computed<TaskSpec | null>(() => (parsed.value.ok ? parsed.value.value : null))
   const atField = (found: Problem): Problem => ({ ...found, path: shownPath(found.path, form) })
@@ -43,14 +43,18 @@ export function createDraft() {
     return name === undefined ? task : (task?.scenarios?.[name] ?? null)
   })
   /** Shown at once. Only the store knows whether it has the values behind a mask. */
-  const refused = computed((): Problem[] => [...formProblems(form), ...(autosave.saveError.value?.problems ?? [])])
+  const refused = computed((): Problem[] => [...formProblems(form), ...(saving.saveError.value?.problems ?? [])])
   const fields = createFieldProblems(problems, warnings, selection.taskPath, refused)
-  const decided = computed(() => (removals.undecided.value.length === 0 ? spec.value : null))
-  const autosave = createAutosave(form, decided, (isSame) => {
-    removals.skip()
-    if (isSame) selection.showAgain()
-    else selection.showFirst()
-    fields.reset()
+  /** Tells what is on the screen, for the steps of Undo. */
+  const viewOf = shallowRef<() => unknown>()
+  const saving = createSaving(form, {
+    viewOf: () => viewOf.value?.(),
+    onShow(changed) {
+      removals.skip()
+      if (changed !== null) return selection.showAgain()
+      selection.showFirst()
+      fields.reset()
+    },
   })
 
   /** Fills the form from an import. Returns the function that undoes it. */
@@ -63,26 +67,29 @@ export function createDraft() {
     page.value = waitingProblems(form).length > 0 ? 'data' : 'request'
     selectScenario(place.value)
     selection.selected.value = imported.step ?? 0
-    autosave.keepDraft()
+    // A script has no YAML view.
+    if (form.script !== null) form.typed = null
     return () => {
-      Object.assign(form, before)
+      Object.assign(form, before, { wording: form.wording })
       removals.skip()
       selectScenario(place.value)
     }
   }
 
-  return reactive({ ...selection, ...fields, ...autosave, form, spec, load, visit, problems, warnings, removals, fill })
-}
-
-function parseForm(form: TaskForm): ParseResult<TaskSpec> {
-  const problems = formProblems(form)
-  if (problems.length > 0) return { ok: false, problems, warnings: [] }
-  return parseWrittenTask(specInput(form), useEnvironments().all)
-}
-
-/** What the parser cannot see. */
-function formProblems(form: TaskForm): Problem[] {
-  return [...waitingProblems(form), ...repeatedNames(form)]
+  return reactive({
+    ...selection,
+    ...fields,
+    ...saving,
+    viewOf,
+    form,
+    spec,
+    load,
+    visit,
+    problems,
+    warnings,
+    removals,
+    fill,
+  })
 }
 
 /** Maps a load path that the parser reports, for the task or a scenario, to the path of its form field. */

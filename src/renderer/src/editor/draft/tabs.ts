@@ -1,4 +1,4 @@
-import { computed, ref, watch } from 'vue'
+import { computed, ref, watch, watchEffect } from 'vue'
 import type { Protocol } from '../../../../shared/task/protocol.ts'
 import { joinPath } from '../../../../shared/plain-input.ts'
 import type { TaskForm } from './task-form.ts'
@@ -128,10 +128,18 @@ function selectionIn(form: TaskForm) {
     openings.value++
   }
 
-  /** Stays on the page and scenario, when a newer version of the task is loaded. */
+  /** The names of the selection, until the next tick. */
+  let names: (string | undefined)[] = []
+  watchEffect(() => (names = [scenario.value?.name, step.value.name]))
+
+  /** Stays on the same scenario and step, when Undo or a newer version has moved them. */
   function showAgain(): void {
-    selectScenario(place.value)
-    openings.value++
+    const indexOf = (list: { name: string }[], name: string | undefined, former: number): number => {
+      const found = list[former]?.name === name ? former : list.findIndex((one) => one.name === name)
+      return found >= 0 ? found : list[former] === undefined ? 0 : former
+    }
+    place.value = indexOf(form.scenarios, names[0], place.value)
+    selected.value = indexOf(workload.value.steps, names[1], selected.value)
   }
 
   function selectScenario(index: number): void {

@@ -1,4 +1,7 @@
-import type { ReloginSpec, RequestSpec, ScenarioSpec, StepSpec } from '../../../../shared/task/task.ts'
+import type { ReloginSpec, RequestSpec, ScenarioSpec, StepSpec, Task } from '../../../../shared/task/task.ts'
+import type { StoredDraft } from '../../stores/documents/drafts.ts'
+import { earlierDraftKeys } from '../../stores/draft-key.ts'
+import { remembered } from '../../stores/remembered.ts'
 import { authForm, ownAuthForm, type AuthForm } from '../connection/auth-form.ts'
 import type { DataRow } from '../data/data-form.ts'
 import { drawRows } from '../data/draw-form.ts'
@@ -10,8 +13,31 @@ import type { ScenarioForm, WorkloadForm } from '../scenarios/scenario-form.ts'
 import { embeddedForm } from '../steps/embedded-form.ts'
 import { cookiesForm, type StepForm, type StepsForm } from '../steps/step-form.ts'
 import { emptyForm, type TaskForm } from './task-form.ts'
+import type { TaskValue } from './task-value.ts'
 import { flowField } from '../../../../shared/task/schema/parts/flow-schema.ts'
 import { flowForm, flowNode, SECTIONS, type FlowForm } from '../steps/flow-form.ts'
+
+/** Takes a draft of 0.5.0 or earlier out of the browser's storage. It has no base, only the version that it began from. */
+export function takeEarlierDraft(id: string | null, task: Task | null): StoredDraft<TaskValue> | null {
+  const [key] = earlierDraftKeys(id)
+  if (key === undefined) return null
+  const [json, began] = [remembered(key)!, remembered(`${key}.version`)]
+  for (const one of [key, `${key}.version`]) localStorage.removeItem(one)
+  const isCurrent = task !== null && began === (task.file?.version ?? hashOf(JSON.stringify(task.spec)))
+  try {
+    const value = upgradeDraft(JSON.parse(json) as Partial<TaskForm>) as TaskValue
+    return { value, version: id === null ? null : isCurrent ? task.version : '' }
+  } catch {
+    return null
+  }
+}
+
+/** FNV-1a. */
+function hashOf(text: string): string {
+  let hash = 0x811c9dc5
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)
+  return String(hash)
+}
 
 /** Converts a stored draft of any release to today's form. A format shows by the fields that it lacks. */
 export function upgradeDraft(stored: Partial<TaskForm>): TaskForm {

@@ -54,9 +54,13 @@ export function watchRemovals(form: JudgedForm, changes: () => unknown) {
     notice,
     /** To be called after an edit that has itself set `form.removed`, such as Undo. */
     skip: (): void => void (before = stateNow()),
-    /** While there are any, the task must be neither saved nor run. */
-    undecided: computed(() => (form.removed ?? []).filter((one) => needsDecision(form, one))),
+    undecided: computed(() => undecidedIn(form)),
   }
+}
+
+/** While there are any, the task must be neither saved nor run. */
+export function undecidedIn(form: JudgedForm): Criterion[] {
+  return (form.removed ?? []).filter((one) => needsDecision(form, one))
 }
 
 function differences(before: CriteriaList[], after: CriteriaList[]): { lost: Criterion[]; gained: Criterion[] } {

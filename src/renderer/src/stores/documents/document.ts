@@ -1,9 +1,9 @@
-import { shallowRef } from 'vue'
+import { markRaw, shallowRef } from 'vue'
 import type { AppError } from '../../../../shared/errors.ts'
 import { SerialQueue } from '../../../../shared/serial-queue.ts'
 import { asAppError } from '../bridge.ts'
 import { reuseEqual } from '../reuse-equal.ts'
-import { createDraftSlot, textsLeftOut, type StoredDraft } from './drafts.ts'
+import { createDraftSlot, partsLeftOut, withFieldOf, type StoredDraft } from './drafts.ts'
 import { createHistory, type History, type Place, type Step } from './history.ts'
 import { isEqual, mergeValues } from './merge.ts'
 import type { Base, DocumentSource, Stored } from './source.ts'
@@ -15,7 +15,7 @@ export type DocumentState = 'new' | 'edited' | 'saving' | 'saved' | 'conflict' |
 
 /**
  * Something that a user edits. It saves changes, keeps them as a draft until then, merges them with those of others, and can
- * undo them. Its getters are reactive; do not put it into a deep `ref`.
+ * undo them. Its getters are reactive.
  */
 export class EditedDocument<Value> {
   /** Called before the value is used, so that a form can report its last change. */
@@ -35,11 +35,14 @@ export class EditedDocument<Value> {
   #draftBase: { of: Base<Value>; value: Value; secrets: Set<string> } | undefined
   /** The base of a draft is not known, so it cannot be merged. */
   #hasNoBase = false
+  /** The fields in which the draft of this value had lost typed secrets. */
+  #emptied: string[][] = []
   #timer: ReturnType<typeof setTimeout> | undefined
   #isClosed = false
 
   /** @param first the stored document, or an empty value with the version null if the store does not have it. */
   constructor(source: DocumentSource<Value>, first: { value: Value; version: string | null }) {
+    markRaw(this)
     this.#source = source
     this.#history = createHistory(first.value)
     this.#base.value = { ...first, written: first.value }
@@ -94,7 +97,10 @@ export class EditedDocument<Value> {
     if (draft === null) return false
     const { value, version } = this.base
     this.#lacksSecrets.value = draft.lacksSecrets === true
-    this.#history.add(withSecrets(draft.value, value))
+    this.#emptied = draft.emptied ?? []
+    this.#history.add(
+      this.#emptied.reduce((one, path) => withFieldOf(one, draft.value, path), withSecrets(draft.value, value)),
+    )
     if (draft.version !== version) {
       const began = withSecrets(draft.base ?? draft.value, value)
       this.#hasNoBase = draft.base === undefined
@@ -110,6 +116,7 @@ export class EditedDocument<Value> {
   change(value: Value, place?: Place): void {
     if (isEqual(value, this.value)) return
     this.#lacksSecrets.value = false
+    if (this.#theirs.value !== undefined) this.#error.value = null
     this.#history.add(reuseEqual(this.value, value), place)
     this.#changed()
   }
@@ -131,6 +138,18 @@ export class EditedDocument<Value> {
     else this.change(this.base.written)
   }
 
+  /** Shows a saved value as the store has returned it. This is no step of Undo. */
+  showStored(): void {
+    if (this.state !== 'saved') return
+    this.#base.value = { ...this.base, written: this.base.value }
+    this.#history.present.value = this.base.value
+  }
+
+  /** Resolves when all reads and writes so far have ended. */
+  settled(): Promise<unknown> {
+    return this.#queue.settled()
+  }
+
   /** Writes the changes now. Resolves with whether the store has the present value. Throws if a write fails. */
   save(): Promise<boolean> {
     return this.#queue.run(async () => {
@@ -138,19 +157,23 @@ export class EditedDocument<Value> {
       this.beforeUse?.()
       // The user may have taken back the change that overlapped.
       if (this.#theirs.value) this.#take(this.#theirs.value)
-      let isOutdated = true
-      while (isOutdated && this.state === 'edited' && this.isComplete && !this.#isClosed)
-        isOutdated = await this.#write()
+      let isUnfinished = true
+      while (isUnfinished && this.state === 'edited' && this.isComplete && !this.#isClosed)
+        isUnfinished = await this.#write()
       return this.state === 'saved'
     })
   }
 
-  /** Reads the stored version, and merges its changes. Call it on news of a change, and when the connection is back. */
-  refresh(): Promise<void> {
+  /**
+   * Reads the stored version, and merges its changes. Call it on news of a change, and when the connection is back.
+   * @param announced the version that the news has named. If that is the base, nothing is read.
+   */
+  refresh(announced?: string): Promise<void> {
     return this.#queue.run(async () => {
-      if (this.base.version !== null) await this.#read()
+      const { version } = this.base
+      if (version !== null && (announced !== version || this.#theirs.value !== undefined)) await this.#read()
       // A value that the store has refused is not sent again behind the user's back.
-      if (this.error?.code !== 'bad-input') this.#saveSoon()
+      if (this.error !== null && this.error.code !== 'bad-input') this.#saveSoon()
     })
   }
 
@@ -162,7 +185,10 @@ export class EditedDocument<Value> {
       await this.#read()
       const [mine, theirs] = [this.value, this.#theirs.value]
       if (theirs === undefined || this.state !== before) return []
-      const { copies, ...stored } = await this.#source.resolve(keep, mine, theirs)
+      const { copies, ...stored } = await this.#source.resolve(keep, mine, theirs).catch((error: unknown) => {
+        throw (this.#error.value = asAppError(error))
+      })
+      this.#error.value = null
       this.beforeUse?.()
       this.#show(stored, stored.value)
       return copies
@@ -176,9 +202,9 @@ export class EditedDocument<Value> {
     this.#slot.release()
   }
 
-  /** Resolves with whether the store had a newer version, which is now the base or a conflict. */
+  /** Resolves with whether another write may follow: this one was only a part, or the store had a newer version. */
   async #write(): Promise<boolean> {
-    const sent = this.value
+    const [sent, began] = [this.value, this.base.version]
     this.#isWriting.value = true
     try {
       const {
@@ -193,7 +219,7 @@ export class EditedDocument<Value> {
       this.#error.value = null
       this.#lacksSecrets.value = false
       this.#keepDraft()
-      return false
+      return written !== undefined && (version !== began || this.value !== sent)
     } catch (thrown) {
       const error = asAppError(thrown)
       const isOutdated = ['conflict', 'not-found'].includes(error.code) && (await this.#read().catch(() => false))
@@ -210,10 +236,10 @@ export class EditedDocument<Value> {
     const stored = await this.#source.read()
     this.beforeUse?.()
     const isOther = (stored?.version ?? null) !== this.base.version
+    if (!isOther && this.#theirs.value !== undefined) this.#saveSoon()
     if (!isOther) this.#theirs.value = undefined
     else if (stored === null) this.#theirs.value = null
     else this.#take(stored)
-    this.#changed()
     return isOther
   }
 
@@ -232,6 +258,7 @@ export class EditedDocument<Value> {
     this.#base.value = { value, version, written: value }
     this.#theirs.value = undefined
     this.#hasNoBase = false
+    this.#error.value = null
     if (!isEqual(next, this.value)) this.#history.add(reuseEqual(this.value, next), place)
     this.#changed()
   }
@@ -265,14 +292,26 @@ export class EditedDocument<Value> {
   }
 
   #draft(): StoredDraft<Value> {
-    const { withoutSecrets } = this.#source
+    const { withoutSecrets, storedTexts } = this.#source
     const { base } = this
     if (this.#draftBase?.of !== base) {
       const value = withoutSecrets(base.written)
-      this.#draftBase = { of: base, value, secrets: new Set(textsLeftOut(base.written, value)) }
+      this.#draftBase = { of: base, value, secrets: new Set(partsLeftOut(base.written, value).map(({ line }) => line)) }
     }
     const [value, { secrets }] = [withoutSecrets(this.value), this.#draftBase]
-    const lacksSecrets = this.lacksSecrets || textsLeftOut(this.value, value).some((text) => !secrets.has(text))
-    return { value, version: base.version, lacksSecrets, ...(!this.#hasNoBase && { base: this.#draftBase.value }) }
+    const stored = new Set(storedTexts?.(this.value).flatMap((text) => text.split('\n')))
+    const typed = partsLeftOut(this.value, value, base.written).filter(
+      ({ line }) => !secrets.has(line) && !stored.has(line),
+    )
+    const emptied = new Set([
+      ...(this.lacksSecrets ? this.#emptied : []),
+      ...typed.flatMap((one) => (one.isEmptied ? [one.path] : [])),
+    ])
+    return {
+      value,
+      version: base.version,
+      ...(!this.#hasNoBase && { base: this.#draftBase.value }),
+      ...((this.lacksSecrets || typed.length > 0) && { lacksSecrets: true, emptied: [...emptied] }),
+    }
   }
 }

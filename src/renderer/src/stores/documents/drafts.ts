@@ -11,6 +11,15 @@ export interface StoredDraft<Value> {
   version: string | null
   /** The user had typed secrets, which the draft does not have. */
   lacksSecrets?: boolean
+  /** The paths of their fields. These stay empty, because the stored secret was typed for something else. */
+  emptied?: string[][]
+}
+
+interface LeftOut {
+  line: string
+  path: string[]
+  /** Nothing is left of the field. */
+  isEmptied: boolean
 }
 
 const prefixOf = (key: string): string => `stampede.draft.4.${key}#`
@@ -105,13 +114,26 @@ function attempt<T>(work: () => T): T | null {
   }
 }
 
-/** The texts of a value that its copy without secrets does not have, apart from masks. */
-export function textsLeftOut(value: unknown, without: unknown): string[] {
-  if (value === without) return []
+/**
+ * The lines of text in a value that its copy without secrets does not have, apart from masks.
+ * @param known another value. The parts that it shares are skipped.
+ */
+export function partsLeftOut(value: unknown, without: unknown, known?: unknown, path: string[] = []): LeftOut[] {
+  if (value === without || value === known) return []
   if (typeof value === 'string') {
     const kept = new Set(typeof without === 'string' ? without.split('\n') : [])
-    return value.split('\n').filter((line) => line !== '' && !kept.has(line) && !line.includes(MASK))
+    const lines = value.split('\n').filter((line) => line !== '' && !kept.has(line) && !line.includes(MASK))
+    return lines.map((line) => ({ line, path, isEmptied: without === '' || without === undefined }))
   }
   if (!isRecord(value) && !Array.isArray(value)) return []
-  return Object.entries(value).flatMap(([key, part]) => textsLeftOut(part, (without as Record<string, unknown>)?.[key]))
+  const [kept, shared] = [without, known] as (Record<string, unknown> | null | undefined)[]
+  return Object.entries(value).flatMap(([key, part]) => partsLeftOut(part, kept?.[key], shared?.[key], [...path, key]))
+}
+
+/** A copy of `value` that has the field of `draft` at a path. */
+export function withFieldOf<Value>(value: Value, draft: unknown, [key, ...path]: readonly string[]): Value {
+  if (key === undefined) return draft as Value
+  if (typeof value !== 'object' || value === null || typeof draft !== 'object' || draft === null) return value
+  const field = withFieldOf((value as Record<string, unknown>)[key], (draft as Record<string, unknown>)[key], path)
+  return Object.assign(Array.isArray(value) ? [...value] : { ...value }, { [key]: field }) as Value
 }

@@ -17,10 +17,10 @@ export interface Base<Value> {
   version: string | null
 }
 
-export interface Saved<Value> extends Stored<Value> {
+export interface Saved<Value> extends Pick<Base<Value>, 'value' | 'version'> {
   /** Adds what the write has found out to the value that was sent, and to the present one. It is no step of Undo. */
   amend?: (value: Value) => Value
-  /** What the store now has, as the user has written it, if that is not the whole value that was sent. */
+  /** What the store now has, as the user has written it, if that is only a part. The rest is written next. */
   written?: Value
 }
 
@@ -43,6 +43,8 @@ export interface DocumentSource<Value> {
   withoutSecrets: (value: Value) => Value
   /** Gives a draft what it has left out, as far as the stored value has it. */
   withSecrets?: (draft: Value, stored: Value) => Value
+  /** Texts in a value that come from the store. The secrets in them were not typed. */
+  storedTexts?: (value: Value) => string[]
   /** An incomplete value is not written, and stays a draft. */
   isComplete?: (value: Value) => boolean
   /** Null if the changes overlap. Default: `mergeValues`. */

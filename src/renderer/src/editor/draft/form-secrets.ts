@@ -2,83 +2,24 @@ import { problem } from '../../../../shared/errors.ts'
 import { msg } from '../../../../shared/messages/en/common.ts'
 import { maskScript, unmaskedScript } from '../../../../shared/task/secrets/mask-script.ts'
 import { MASK } from '../../../../shared/task/masking.ts'
+import { maskColumns } from '../../../../shared/task/secrets/secret-columns.ts'
 import { maskFields, secretKindOf, unmaskedFields } from '../../../../shared/task/secrets/secret-fields.ts'
 import type { ScriptSpec } from '../../../../shared/task/script.ts'
 import type { TransportSpec } from '../../../../shared/task/task.ts'
-import { draftKey as keyOf } from '../../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from '../connection/auth-form.ts'
 import { isUnread, type DataRow } from '../data/data-form.ts'
 import { withMonitorSecrets, withoutMonitorSecrets } from '../monitors/monitor-form.ts'
 import { withCodeSecrets, withoutCodeSecrets } from '../step-code/draft-secrets.ts'
 import type { TaskForm } from './task-form.ts'
-import { upgradeDraft } from './upgrade-draft.ts'
-import { snapshotOf } from './form-history.ts'
 
 /** Data files with more characters are left out of a draft. */
 const MAX_CONTENT = 200_000
 
-/** The id under which an unfinished new task is kept while an import uses the editor. */
-const asideId = (n: number): string => `aside-${n}`
-
-/** The drafts including their secrets, which localStorage does not get. Lost when the page is reloaded. */
-const inMemory = new Map<string, TaskForm>()
-
-/** Stores the form in the browser without its secrets. Unlike a saved task, a draft may be incomplete. */
-export function storeDraft(id: string | null, form: TaskForm): void {
-  inMemory.set(keyOf(id), { ...form })
-  try {
-    localStorage.setItem(keyOf(id), JSON.stringify(formWithoutSecrets(snapshotOf(form))))
-  } catch {
-    // If the storage is full or blocked, the draft is lost on reload. Nothing else breaks.
-  }
-}
-
-/** @param stored the task as last saved, which provides the secrets and large files that a draft leaves out. */
-export function loadDraft(id: string | null, stored: TaskForm | null): TaskForm | null {
-  const draft = readDraft(id, stored)
-  if (draft !== null || id !== null) return draft
-  const last = asideId(countAside() - 1)
-  const displaced = readDraft(last, null)
-  if (displaced !== null) storeDraft(null, displaced)
-  removeDraft(last)
-  return displaced
-}
-
 /**
- * Sets the draft of a new task aside, so that an import does not overwrite it. The draft comes back for the next new
- * task after the imported one has been saved.
+ * The form as a draft in the browser may hold it.
+ * @param saved what the store has. Other rows do not come back from there.
  */
-export function setDraftAside(): void {
-  const draft = readDraft(null, null)
-  if (draft !== null) storeDraft(asideId(countAside()), draft)
-  removeDraft(null)
-}
-
-function countAside(): number {
-  let count = 0
-  while (readDraft(asideId(count), null) !== null) count += 1
-  return count
-}
-
-function readDraft(id: string | null, stored: TaskForm | null): TaskForm | null {
-  try {
-    const draft = JSON.parse(localStorage.getItem(keyOf(id)) ?? 'null') as Partial<TaskForm> | null
-    return draft === null ? null : withSecrets(upgradeDraft(draft), inMemory.get(keyOf(id)) ?? stored)
-  } catch {
-    return null
-  }
-}
-
-export function removeDraft(id: string | null): void {
-  inMemory.delete(keyOf(id))
-  try {
-    localStorage.removeItem(keyOf(id))
-  } catch {
-    // Without storage there is no draft to remove.
-  }
-}
-
-export function formWithoutSecrets(form: TaskForm): TaskForm {
+export function formWithoutSecrets(form: TaskForm, saved = form): TaskForm {
   return {
     ...form,
     script: form.script && maskScript(form.script),
@@ -93,8 +34,8 @@ export function formWithoutSecrets(form: TaskForm): TaskForm {
       ...withoutCodeSecrets({ ...scenario, steps: withoutStepSecrets(scenario) }),
       script: { ...scenario.script, env: scenario.script.env.map(({ name }) => ({ name, value: MASK })) },
     })),
-    env: form.env.map(({ name }) => ({ name, value: '' })),
-    data: form.data.map(withoutRows),
+    env: form.env.map(({ name, value }) => ({ name, value: /^•••(?:\(.*\))?$/.test(value) ? value : '' })),
+    data: form.data.map((row) => withoutRows(row, saved.data)),
   }
 }
 
@@ -127,25 +68,35 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
     data: draft.data.map((row) =>
       withRows(
         row,
-        stored?.data.find(({ name }) => name === row.name),
+        stored?.data.find(({ name }) => name === row.name) ?? stored?.data.find(({ file }) => file === row.file),
       ),
     ),
   }
 }
 
-/** Leaves out a secret or large file. Its row then waits for it. */
-function withoutRows({ files: _, ...row }: DataRow): DataRow {
-  const text = row.waiting?.base64 ?? row.content
-  if (text === null || (row.secret.length === 0 && text.length <= MAX_CONTENT)) return row
-  const lost = problem('', msg('file.notInDraft', { name: row.file }), msg('file.addAgain'))
-  return { ...row, content: null, waiting: { problem: lost, base64: null } }
+/** Leaves out a secret or large file. Its row then waits for it. The first accounts of a task lose only their secret columns. */
+function withoutRows({ files: _, ...whole }: DataRow, saved: readonly DataRow[]): DataRow {
+  // Nobody can tell the columns of a text that cannot be read.
+  const row = whole.secret.length > 0 ? { ...whole, typed: undefined } : whole
+  const { content, secret, format, file, delimiter } = row
+  const text = row.waiting?.base64 ?? content
+  if (text === null || (secret.length === 0 && text.length <= MAX_CONTENT)) return row
+  // Masks would get the values of a stored row with the same name.
+  if (text === content && text.length <= MAX_CONTENT && saved.every((one) => one.secret.length === 0)) {
+    const data = { [format]: file, mode: 'auto' as const, content, secret, ...(delimiter && { delimiter }) }
+    return { ...row, content: maskColumns(data).content! }
+  }
+  const lost = problem('', msg('file.notInDraft', { name: file }), msg('file.addAgain'))
+  const rows = saved.some((one) => one.content === content) ? row.rows : 0
+  return { ...row, rows, content: null, waiting: { problem: lost, base64: null } }
 }
 
 function withRows(row: DataRow, former: DataRow | undefined): DataRow {
   const { files, content = null, waiting } = former ?? {}
   if (row.content !== null || row.waiting?.base64) return { ...row, files }
-  // A file that was never read does not get the rows of the one that it replaces.
-  if (row.waiting && (isUnread(row) || content === null)) return { ...row, files, waiting: waiting ?? row.waiting }
+  // A file that was never read or saved does not get the rows of the one that it replaces.
+  if (row.waiting && (isUnread(row) || content === null))
+    return { ...row, files, rows: 0, waiting: waiting ?? row.waiting }
   return { ...row, files, content, waiting: undefined }
 }
 

@@ -1,0 +1,228 @@
+import { shallowRef } from 'vue'
+import type { Input, TaskEdit } from '../../../../shared/contract/contract.ts'
+import { parseWrittenTask } from '../../../../shared/environments/written-task.ts'
+import { inputError, type AppError, type Problem } from '../../../../shared/errors.ts'
+import { readYaml } from '../../../../shared/task-text/read-yaml.ts'
+import type { Task, TaskSpec } from '../../../../shared/task/task.ts'
+import { asAppError, type ScreenBridge } from '../../stores/bridge.ts'
+import { EditedDocument } from '../../stores/documents/document.ts'
+import { isEqual } from '../../stores/documents/merge.ts'
+import type { Base, Resolved, Saved, Stored } from '../../stores/documents/source.ts'
+import { draftKey } from '../../stores/draft-key.ts'
+import type { useEnvironments } from '../../stores/environments.ts'
+import type { useTasks } from '../../stores/tasks.ts'
+import { keepWaiting } from '../data/data-form.ts'
+import { undecidedIn } from '../removals/removals.ts'
+import { formWithoutSecrets, withSecrets } from './form-secrets.ts'
+import { taskForm } from './task-form.ts'
+import { mergeForms } from './task-merge.ts'
+import { parseForm, rebased, taskValue, type TaskValue } from './task-value.ts'
+import { maskText, unmaskText } from './text-secrets.ts'
+import { takeEarlierDraft, upgradeDraft } from './upgrade-draft.ts'
+
+export interface TaskStores {
+  bridge: ScreenBridge
+  tasks: ReturnType<typeof useTasks>
+  environments: ReturnType<typeof useEnvironments>
+}
+
+let texts: typeof import('./task-text.ts') | undefined
+
+/** To be awaited before a task with a typed text is opened, merged or written. */
+export async function loadTexts(): Promise<void> {
+  texts ??= await import('./task-text.ts')
+}
+
+/** A task as a document, whether it is new, stored, in a cluster or in a file. */
+export class EditedTask {
+  readonly document: EditedDocument<TaskValue>
+  /** Null until a new task is saved. A task that is gone gets that of its copy. */
+  readonly id = shallowRef<string | null>(null)
+  /** Null unless it has a file. */
+  readonly path = shallowRef<string | null>(null)
+  /** The text that was applied last, and the text of the task that it has become. */
+  readonly applied = shallowRef<{ text: string; result: string } | null>(null)
+  readonly #stores: TaskStores
+
+  /** @param task null if it is new, or cannot be read. */
+  constructor(stores: TaskStores, id: string | null, task: Task | null) {
+    this.#stores = stores
+    this.id.value = id
+    this.document = new EditedDocument<TaskValue>(
+      {
+        key: () => draftKey(this.id.value),
+        read: () => this.#read(),
+        write: (value, base) => this.#write(value, base),
+        resolve: (keep, mine, theirs) => this.#resolve(keep === 'mine' && theirs !== null ? 'edit' : 'saved', mine),
+        restore: () => stores.tasks.restore(this.id.value!).catch(nullIfLost),
+        isComplete: (value) => value.typed !== null || this.#specOf(value) !== null,
+        merge: (base, mine, theirs) => this.#merge(base, mine, theirs),
+        withoutSecrets: (value) => this.#withoutSecrets(value),
+        withSecrets: (draft, stored) => this.#withSecrets(draft, stored),
+        storedTexts: ({ typed, wording }) => [typed?.from ?? '', wording ?? ''],
+        takeEarlierDraft: () => takeEarlierDraft(id, task),
+      },
+      task === null ? { value: taskValue(null), version: null } : this.#stored(task),
+    )
+  }
+
+  async #read(): Promise<Stored<TaskValue> | null> {
+    const task = await this.#stores.tasks.get(this.id.value!).catch(nullIfLost)
+    if (this.document.value.typed !== null) await loadTexts()
+    return task && this.#stored(task)
+  }
+
+  #stored(task: Task): Stored<TaskValue> {
+    this.id.value = task.id
+    this.path.value = task.file?.path ?? null
+    return { value: taskValue(task), version: task.version }
+  }
+
+  #specOf(value: TaskValue): TaskSpec | null {
+    const parsed = parseForm(value, this.#stores.environments.all)
+    return parsed.ok && undecidedIn(value).length === 0 ? parsed.value : null
+  }
+
+  /** The text of its file, or else its forms as text. */
+  #textOf(value: TaskValue, stored = this.document.base.value): string {
+    return stored.wording ?? texts?.textOfForm(value, this.#stores.environments.all) ?? ''
+  }
+
+  #merge(base: TaskValue, mine: TaskValue, theirs: TaskValue): TaskValue | null {
+    const merged = mergeForms(base, mine, theirs)
+    if (merged?.typed == null) return merged
+    const from = this.#textOf(merged, theirs)
+    const text = rebased(merged.typed, from)
+    return text === null ? null : { ...merged, typed: text === from ? null : { text, from } }
+  }
+
+  /** Writes the forms or the typed text, whichever is valid. The text of a file lacks the forms until they are written. */
+  async #write(value: TaskValue, base: Base<TaskValue>): Promise<Saved<TaskValue>> {
+    const forms = { ...value, typed: null }
+    const spec = isEqual(forms, base.written) ? null : this.#specOf(value)
+    if (value.typed !== null) await loadTexts()
+    const text = value.typed && rebased(value.typed, this.#textOf(value))
+    const ways = [
+      ...(text !== null && base.value.wording === null ? [() => this.#applyText(text, value, base)] : []),
+      ...(spec === null ? [] : [() => this.#writeForms(spec, value, base)]),
+      ...(text !== null && base.value.wording !== null ? [() => this.#writeText(text, value, base)] : []),
+    ]
+    let refusal: AppError | undefined
+    for (const way of ways)
+      try {
+        return await way()
+      } catch (error) {
+        if (asAppError(error).code !== 'bad-input') throw error
+        refusal = base.value.wording === null ? (refusal ?? asAppError(error)) : asAppError(error)
+      }
+    if (refusal !== undefined) throw refusal
+    return base
+  }
+
+  async #writeForms(spec: TaskSpec, sent: TaskValue, base: Base<TaskValue>): Promise<Saved<TaskValue>> {
+    const { wording } = sent
+    const edit = editOf(sent, base.version)
+    // Undo has crossed a change of the text. The forms are written on top of it, because it lacks linked files.
+    const isReworded = wording !== null && wording !== base.written.wording && wording !== base.value.wording
+    const reworded = isReworded
+      ? await this.#update({ text: wording, ...edit }, base.version).catch(nullIfRefused)
+      : null
+    const task = await (this.id.value === null
+      ? this.#stores.tasks.create(spec)
+      : this.#update(
+          { spec, ...(reworded ? editOf(sent, reworded.version) : edit) },
+          reworded?.version ?? base.version,
+        ))
+    const amend = (value: TaskValue): TaskValue => ({
+      ...value,
+      wording: value.wording ?? task.file?.text ?? null,
+      masksOf: value === sent ? task.version : value.masksOf,
+    })
+    return { ...this.#stored(task), amend, written: { ...amend(sent), typed: null } }
+  }
+
+  async #writeText(text: string, sent: TaskValue, base: Base<TaskValue>): Promise<Saved<TaskValue>> {
+    await readYaml(text, 'YAML')
+    const stored = this.#stored(await this.#update({ text }, base.version))
+    const amend = this.#takeText(text, sent, base.written, stored.value, stored.value.wording ?? text)
+    return { ...stored, amend, written: stored.value }
+  }
+
+  /** Without a file, a text is only another way to fill the forms. */
+  async #applyText(text: string, sent: TaskValue, base: Base<TaskValue>): Promise<Saved<TaskValue>> {
+    const parsed = parseWrittenTask(await readYaml(text, 'YAML'), this.#stores.environments.all)
+    if (!parsed.ok) throw refusalOf(parsed.problems)
+    const read = { ...sent, ...taskForm(parsed.value), removed: [], typed: null }
+    keepWaiting(read.data, sent.data)
+    return { ...base, amend: this.#takeText(text, sent, sent, read, this.#textOf(read)) }
+  }
+
+  /**
+   * Returns the change by which the forms take over a text. What has been typed since stays.
+   * @param before the forms that the text began from.
+   * @param result the text of the task with the forms `read`.
+   */
+  #takeText(text: string, sent: TaskValue, before: TaskValue, read: TaskValue, result: string) {
+    const { document } = this
+    const formsOf = (value: TaskValue): TaskValue | null =>
+      isEqual({ ...value, typed: null }, { ...before, typed: null })
+        ? read
+        : mergeForms(before, { ...value, typed: null }, read)
+    const amend = (value: TaskValue): TaskValue => {
+      if (value.typed === null) return value
+      const typed = value.typed.text === sent.typed!.text ? null : { text: value.typed.text, from: result }
+      return { ...(formsOf(value) ?? read), typed }
+    }
+    this.applied.value = { text, result }
+    document.beforeUse?.()
+    // Unsaved changes of the forms give way to the text, so Undo must have them.
+    if (formsOf(document.value) === null) document.change(amend(document.value))
+    return amend
+  }
+
+  #update(edit: TaskEdit, version: string | null): Promise<Task> {
+    return this.#stores.bridge.invoke('task.update', { ...edit, id: this.id.value!, version: version ?? '' })
+  }
+
+  async #resolve(keep: Input<'task.resolve'>['keep'], mine: TaskValue): Promise<Resolved<TaskValue>> {
+    const parsed = parseForm(mine, this.#stores.environments.all)
+    const { typed } = mine
+    if (typed === null && !parsed.ok) throw refusalOf(parsed.problems)
+    const text = typed && ((this.path.value === null ? rebased(typed, this.#textOf(mine)) : null) ?? typed.text)
+    const edit = { ...(text === null ? { spec: parsed.ok && parsed.value } : { text }), ...editOf(mine, null) }
+    const { task, copies } = await this.#stores.bridge.invoke('task.resolve', { ...edit, id: this.id.value!, keep })
+    return { ...this.#stored(task), copies }
+  }
+
+  #withoutSecrets(value: TaskValue): TaskValue {
+    const typed = value.typed && { text: maskText(value.typed.text), from: maskText(value.typed.from) }
+    return { ...value, ...formWithoutSecrets(value, this.document.base.written), typed, wording: null }
+  }
+
+  #withSecrets(draft: Partial<TaskValue>, stored: TaskValue): TaskValue {
+    const { typed = null, masksOf = stored.masksOf } = draft
+    const form = withSecrets(upgradeDraft(draft), stored)
+    const value = { removed: [], ...form, typed: null, wording: stored.wording, masksOf }
+    const known = typed === null ? '' : this.#textOf(value, stored)
+    return { ...value, typed: typed && { text: unmaskText(typed.text, known), from: unmaskText(typed.from, known) } }
+  }
+}
+
+/** Says which version the masks of a value come from, unless it is the one that is replaced. */
+function editOf({ masksOf }: TaskValue, version: string | null): TaskEdit {
+  return masksOf === null || masksOf === version ? {} : { secretsOf: masksOf }
+}
+
+function refusalOf(problems: readonly Problem[]): AppError {
+  return inputError(problems as [Problem, ...Problem[]])
+}
+
+/** For a task that was deleted, or whose file is broken. */
+export function nullIfLost(error: unknown): null {
+  return asAppError(error).code === 'not-found' ? null : nullIfRefused(error)
+}
+
+function nullIfRefused(error: unknown): null {
+  if (asAppError(error).code !== 'bad-input') throw error
+  return null
+}

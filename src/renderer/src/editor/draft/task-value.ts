@@ -1,0 +1,46 @@
+import { parseWrittenTask } from '../../../../shared/environments/written-task.ts'
+import type { Environment } from '../../../../shared/environments/environment.ts'
+import type { Problem } from '../../../../shared/errors.ts'
+import type { ParseResult, Task, TaskSpec } from '../../../../shared/task/task.ts'
+import { mergeTexts } from '../../stores/documents/merge.ts'
+import { waitingProblems } from '../data/data-form.ts'
+import { repeatedNames } from '../names/name-lists.ts'
+import { emptyForm, specInput, taskForm, type TaskForm } from './task-form.ts'
+
+/** A task as a document: its forms, and what they do not show. */
+export interface TaskValue extends TaskForm {
+  /** Text in the YAML view that the forms do not have yet. */
+  typed: TypedText | null
+  /** The text of its file when that was last opened, typed or changed outside. Undo returns to it, with its comments. */
+  wording: string | null
+  /** The version whose secrets the masks stand for. */
+  masksOf: string | null
+}
+
+export interface TypedText {
+  text: string
+  /** The text of the task that it began from. */
+  from: string
+}
+
+/** @param task null for a new one. */
+export function taskValue(task: Task | null): TaskValue {
+  const form = task === null ? emptyForm() : taskForm(task.spec)
+  return { removed: [], ...form, typed: null, wording: task?.file?.text ?? null, masksOf: task?.version ?? null }
+}
+
+export function parseForm(form: TaskForm, environments: readonly Environment[]): ParseResult<TaskSpec> {
+  const problems = formProblems(form)
+  if (problems.length > 0) return { ok: false, problems, warnings: [] }
+  return parseWrittenTask(specInput(form), environments)
+}
+
+/** What the parser cannot see. */
+export function formProblems(form: TaskForm): Problem[] {
+  return [...waitingProblems(form), ...repeatedNames(form)]
+}
+
+/** The typed text with the changes that the task has had since. Null if they overlap. */
+export function rebased({ text, from }: TypedText, textOfTask: string): string | null {
+  return from === textOfTask ? text : mergeTexts(from, text, textOfTask)
+}

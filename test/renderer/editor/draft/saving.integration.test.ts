@@ -1,0 +1,248 @@
+import { createPinia, disposePinia } from 'pinia'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { createApp, effectScope, nextTick } from 'vue'
+import { appendRow } from '../../../../src/renderer/src/editor/data/typed-rows.ts'
+import { createDraft } from '../../../../src/renderer/src/editor/draft/draft.ts'
+import { useOpenTasks } from '../../../../src/renderer/src/editor/draft/open-tasks.ts'
+import { createTypedText } from '../../../../src/renderer/src/editor/draft/typed-text.ts'
+import { BRIDGE } from '../../../../src/renderer/src/stores/bridge.ts'
+import { hasDraft } from '../../../../src/renderer/src/stores/draft-key.ts'
+import { useTasks } from '../../../../src/renderer/src/stores/tasks.ts'
+import { dispatch } from '../../../../src/shared/contract/rpc.ts'
+import { samplesOf } from '../../../released/samples.ts'
+import { stubStorage } from '../../../support/browser-storage.ts'
+import { openProject } from '../../../support/project-folder.ts'
+
+const SHOP = '# ours\nname: shop\nload: { rate: 5/s, duration: 60s }\nrequest:\n  url: http://127.0.0.1:9/a\n'
+
+/** A task in the real API, and tabs that edit it. */
+async function setUp(kind = 'file') {
+  const storage = stubStorage('localStorage')
+  const project = await openProject(kind === 'file' ? { 'shop.yaml': SHOP } : {})
+  const { api } = project
+  if (kind === 'stored') await api['project.close']({})
+  const spec = { name: 'shop', load: { rate: '5/s', duration: '60s' }, request: { url: 'http://127.0.0.1:9/a' } }
+  const { id } = await (kind === 'file' ? project.get('shop.yaml') : api['task.create']({ spec }))
+  const network = { isUp: true, onReset: new Set<() => void>() }
+  const bridge = {
+    async invoke(command, input) {
+      if (!network.isUp) throw new Error('no response')
+      return JSON.parse(JSON.stringify(await dispatch(api, command, JSON.parse(JSON.stringify(input)))))
+    },
+    onReset: (listener) => (network.onReset.add(listener), () => network.onReset.delete(listener)),
+  }
+
+  async function openTab(opened: string | null = id, session = new Map()) {
+    const [pinia, scope] = [createPinia(), effectScope()]
+    const app = createApp({}).use(pinia).provide(BRIDGE, bridge)
+    const inApp = (work) => app.runWithContext(() => scope.run(work))
+    const close = () => (scope.stop(), disposePinia(pinia))
+    onTestFinished(close)
+    stubStorage('sessionStorage', session)
+    const draft = inApp(createDraft)
+    await draft.open(opened)
+    const yaml = inApp(() => createTypedText(draft))
+    return {
+      draft,
+      yaml,
+      openTasks: inApp(useOpenTasks),
+      save: () => draft.flush().catch(() => null),
+      hear: () =>
+        inApp(useTasks)
+          .load()
+          .then(nextTick)
+          .then(() => draft.document.settled()),
+      reload: () =>
+        nextTick()
+          .then(close)
+          .then(() => openTab(opened, session)),
+    }
+  }
+  const saved = async () => (await api['task.get']({ id })).spec
+  const change = async (fields) => api['task.update']({ id, spec: { ...(await saved()), ...fields } })
+  return { ...project, id, storage, network, openTab, saved, change }
+}
+
+describe.each(['stored', 'file'])('a %s task', (kind) => {
+  test('keeps the header of another tab when an incomplete edit is completed', async () => {
+    const { openTab, saved } = await setUp(kind)
+    const one = await openTab()
+    one.draft.request.url = ''
+    expect(await one.save()).toBeNull()
+    const two = await openTab()
+    two.draft.request.headers.push({ name: 'x-team', value: 'a' })
+    await two.save()
+    one.draft.request.url = 'http://127.0.0.1:9/b'
+    await one.save()
+    expect((await saved()).request).toMatchObject({ url: 'http://127.0.0.1:9/b', headers: { 'x-team': 'a' } })
+    await two.hear()
+    expect([one.draft.state, two.draft.state, two.draft.request.url]).toEqual([
+      'saved',
+      'saved',
+      'http://127.0.0.1:9/b',
+    ])
+  })
+
+  test('keeps an invalid text over a reload, without its secret, and is not saved meanwhile', async () => {
+    const { openTab, saved, storage, id } = await setUp(kind)
+    const first = await openTab()
+    first.yaml.text = `${first.yaml.text.replace('shop', 'typed')}auth: { type: bearer, token: s3cr3t }\ntags: [`
+    await first.save()
+    expect([first.draft.state, first.yaml.error.code, hasDraft(id)]).toEqual(['edited', 'bad-input', true])
+    expect([...storage.values()].join()).not.toContain('s3cr3t')
+    const { yaml, draft, save } = await first.reload()
+    expect([yaml.text, draft.document.lacksSecrets]).toEqual([expect.stringMatching(/typed.*••• }\ntags: \[$/s), true])
+    yaml.text = yaml.text.replace('•••', 'again').replace('[', '{ team: a }')
+    expect(await save()).toBe(id)
+    expect([await saved(), hasDraft(id)]).toMatchObject([{ name: 'typed', tags: { team: 'a' } }, false])
+  })
+
+  test('merges a typed text with the forms and with a change from outside', async () => {
+    const { openTab, saved, change } = await setUp(kind)
+    const { yaml, draft, save, hear } = await openTab()
+    yaml.text += 'tags: ['
+    draft.form.name = 'by form'
+    await save()
+    await change({ load: { rate: '7/s', duration: '60s' } })
+    await hear()
+    yaml.text = yaml.text.replace('[', '{ team: a }')
+    await save()
+    expect([draft.state, await saved()]).toMatchObject([
+      'saved',
+      { name: 'by form', load: { rate: 7 }, tags: { team: 'a' } },
+    ])
+  })
+
+  test.each([
+    ['mine', 'typed', 'theirs'],
+    ['theirs', 'theirs', 'typed'],
+  ])('keeps both sides of a conflict in a text if the user chooses %s', async (keep, kept, copied) => {
+    const { openTab, saved, change, list, id } = await setUp(kind)
+    const { yaml, draft, save } = await openTab()
+    yaml.text = yaml.text.replace('shop', 'typed')
+    await change({ name: 'theirs' })
+    expect([await save(), draft.state, yaml.text]).toEqual([null, 'conflict', expect.stringContaining('typed')])
+    expect(await draft.document.choose(keep)).toHaveLength(1)
+    expect([draft.state, draft.form.name, (await saved()).name]).toEqual(['saved', kept, kept])
+    expect((await list()).find((task) => task.id !== id).spec.name).toContain(copied)
+  })
+
+  test('says that it was deleted elsewhere, and comes back with the edit', async () => {
+    const { openTab, saved, api, id } = await setUp(kind)
+    const first = await openTab()
+    await api['task.delete']({ id })
+    await first.hear()
+    expect(first.draft.state).toBe('gone')
+    first.draft.form.name = 'edited'
+    const { draft, save } = await first.reload()
+    await draft.document.choose('mine')
+    expect([await save(), (await saved()).name]).toEqual([id, 'edited'])
+  })
+
+  test('keeps Undo while another task is open, also of a change from outside', async () => {
+    const { openTab, saved, change, id } = await setUp(kind)
+    const { draft, save } = await openTab()
+    draft.form.name = 'mine'
+    await draft.open(null)
+    await draft.open(id)
+    await draft.open(null)
+    await change({ name: 'theirs' })
+    await draft.open(id)
+    expect([draft.form.name, draft.document.undo().isOutside, draft.form.name]).toEqual(['theirs', true, 'mine'])
+    draft.document.undo()
+    await save()
+    expect((await saved()).name).toBe('shop')
+  })
+
+  test('asks again for a secret that a reload has lost, instead of sending the old one to the new server', async () => {
+    const { openTab, change } = await setUp(kind)
+    await change({ auth: { type: 'basic', username: 'a', password: 'old-secret' } })
+    const first = await openTab()
+    first.draft.form.auth.password = 'new-secret'
+    first.draft.request.url = 'http://127.0.0.2:9/'
+    const { draft } = await (await first.reload()).reload()
+    expect([draft.form.auth.password, draft.document.lacksSecrets]).toEqual(['', true])
+  })
+})
+
+test('Undo and Redo restore the comments of a file, after typing and after a change from outside', async () => {
+  const { openTab, read, write, scan } = await setUp()
+  const { yaml, draft, save, hear } = await openTab()
+  const [typed, outside] = [SHOP.replace('ours', 'typed'), `# outside\n${SHOP.replace('shop', 'theirs')}`]
+  yaml.text = typed
+  await save()
+  write('shop.yaml', outside)
+  await scan().then(hear)
+  const texts = []
+  for (const move of ['undo', 'undo', 'redo', 'redo']) {
+    draft.document[move]()
+    await save()
+    texts.push(read('shop.yaml'))
+  }
+  expect(texts).toEqual([typed, SHOP, typed, outside])
+})
+
+test('an edit of the forms keeps a comment that was added outside meanwhile', async () => {
+  const { openTab, read, write } = await setUp()
+  const { draft, save } = await openTab()
+  draft.form.name = 'mine'
+  write('shop.yaml', `${SHOP}# outside\n`)
+  await save()
+  expect(read('shop.yaml')).toBe(`${SHOP.replace('shop', 'mine')}# outside\n`)
+})
+
+test('an edit is saved when the connection is back, although its task was left', async () => {
+  const { openTab, network, saved } = await setUp('stored')
+  const { draft } = await openTab()
+  network.isUp = false
+  draft.form.name = 'mine'
+  await draft.flush().catch(() => null)
+  await draft.open(null)
+  network.isUp = true
+  for (const listener of network.onReset) listener()
+  await expect.poll(async () => (await saved()).name, { timeout: 30_000 }).toBe('mine')
+})
+
+test('an import does not replace an unfinished new task', async () => {
+  const { draft, save } = await (await setUp('stored')).openTab(null)
+  draft.form.name = 'by hand'
+  await draft.open(null, true)
+  draft.request.url = 'http://127.0.0.1:9/imported'
+  await save()
+  await draft.open(null)
+  expect([draft.id, draft.form.name]).toEqual([null, 'by hand'])
+})
+
+test('the steps of Undo of a task that was left are limited in size', async () => {
+  const { openTab, id } = await setUp('stored')
+  const { draft, openTasks } = await openTab(null)
+  const { document } = await openTasks.open(id)
+  for (const letter of 'abcde') document.steps.past.push({ value: { name: letter.repeat(10_000_000) } })
+  await draft.open(null)
+  expect(document.steps.past.map(({ value }) => value.name[0])).toEqual(['c', 'd', 'e'])
+})
+
+test.each([
+  ['a new task', false, 'edited'],
+  ['an unknown version', true, 'conflict'],
+])('a draft of an earlier release for %s opens, and overwrites nothing', async (_, hasTask, state) => {
+  const { openTab, storage, id } = await setUp('stored')
+  const { draft: earlier } = samplesOf('00ce4e2').sampleJson('draft.json')
+  storage.set(`stampede.draft.3.${hasTask ? id : 'aside-0'}`, JSON.stringify(earlier))
+  const { draft } = await (await openTab(hasTask ? id : null)).reload()
+  expect([draft.form.name, draft.state, storage.size]).toEqual([earlier.name, state, 1])
+})
+
+test.each([
+  ['Łuków', ['cities.csv', 'shop.yaml']],
+  ['北京', ['cities-2.csv', 'cities.csv', 'shop.yaml']],
+])('a row with %s goes into a file in a code page if that has its letters', async (city, names) => {
+  const { openTab, write, scan, files, saved } = await setUp()
+  write('cities.csv', Buffer.from('city\r\n\xa3\xf3d\x9f\r\n', 'latin1'))
+  write('shop.yaml', `${SHOP}data:\n  cities: { csv: cities.csv, encoding: windows-1250 }\n`)
+  await scan()
+  const { draft, save } = await openTab()
+  appendRow(draft.form.data[0], { city })
+  await save()
+  expect([files(), (await saved()).data.cities.content.trim().split(/\s+/)]).toEqual([names, ['city', 'Łódź', city]])
+})
