@@ -179,3 +179,17 @@ export function explanationOf(error: { message: string; hint?: string | undefine
   const [first, second] = [messageOfField(error, 'message'), messageOfField(error, 'hint')]
   return second === undefined ? first : msg('text.sentences', { first, second })
 }
+
+/** Turns anything that was thrown into an AppError, the only error type that stores and screens handle. */
+export function asAppError(error: unknown): AppError {
+  if (error instanceof AppError) return error
+  if (isWireError(error)) return AppError.from(error)
+  return new AppError('internal', error instanceof Error ? error.message : String(error))
+}
+
+/** Returns true for an error as plain data, as the preload script passes it. */
+function isWireError(error: unknown): error is WireError {
+  return (
+    typeof error === 'object' && error !== null && !(error instanceof Error) && 'code' in error && 'message' in error
+  )
+}

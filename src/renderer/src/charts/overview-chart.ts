@@ -9,7 +9,7 @@ import {
 } from '../../../shared/charts/overview-chart.ts'
 import type { Inset, PlotBox } from '../../../shared/charts/plot-box.ts'
 import { useText } from '../locales/use-text.ts'
-import { reuseEqual } from '../stores/reuse-equal.ts'
+import { reuseEqual } from '../../../shared/reuse-equal.ts'
 import type { RunCharts } from './run-charts.ts'
 import { goalsOfSelection, unitOfSelection } from './selected-part.ts'
 

@@ -1,8 +1,10 @@
 import { inject, type InjectionKey } from 'vue'
 import type { CommandName, Input, Output } from '../../../shared/contract/contract.ts'
 import type { Bridge } from '../../../shared/contract/rpc.ts'
-import { AppError, type WireError } from '../../../shared/errors.ts'
+import { asAppError } from '../../../shared/errors.ts'
 import { createHttpBridge, type HttpBridge } from './http-bridge.ts'
+
+export { asAppError }
 
 /** The UI's connection to the backend. The desktop app cannot lose it, and so lacks `onReset` and `onConnection`. */
 export type ScreenBridge = Bridge & Partial<Pick<HttpBridge, 'onReset' | 'onConnection'>>
@@ -63,18 +65,4 @@ export function createIpcBridge(exposed: Bridge): Bridge {
     },
     on: (event, listener) => exposed.on(event, listener),
   }
-}
-
-/** Turns anything that was thrown into an AppError, the only error type that stores and screens handle. */
-export function asAppError(error: unknown): AppError {
-  if (error instanceof AppError) return error
-  if (isWireError(error)) return AppError.from(error)
-  return new AppError('internal', error instanceof Error ? error.message : String(error))
-}
-
-/** Returns true for an error as plain data, as the preload script passes it. */
-function isWireError(error: unknown): error is WireError {
-  return (
-    typeof error === 'object' && error !== null && !(error instanceof Error) && 'code' in error && 'message' in error
-  )
 }

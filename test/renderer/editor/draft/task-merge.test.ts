@@ -2,13 +2,13 @@ import { expect, test } from 'vitest'
 import { specInput } from '../../../../src/renderer/src/editor/draft/task-form.ts'
 import { mergeForms } from '../../../../src/renderer/src/editor/draft/task-merge.ts'
 import { taskValue } from '../../../../src/renderer/src/editor/draft/task-value.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { parseWrittenTask } from '../../../../src/shared/environments/written-task.ts'
 
 const load = { connections: 1, duration: '1s' }
 const step = (name, more = {}, host = 'a.test') => ({ name, request: { url: `http://${host}/${name}` }, ...more })
 const bearer = (token) => ({ auth: { type: 'bearer', token } })
 const [a, b, c, d] = ['a', 'b', 'c', 'd'].map((name) => step(name))
-const valueOf = (task) => taskValue({ spec: requireTaskSpec({ name: 'shop', load, ...task }), version: '1' })
+const valueOf = (task) => taskValue({ spec: parseWrittenTask({ name: 'shop', load, ...task }, []).value, version: '1' })
 const merged = (...tasks) => mergeForms(...tasks.map(valueOf))
 
 test.each([

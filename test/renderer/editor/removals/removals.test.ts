@@ -48,9 +48,9 @@ test('one Undo takes back the edit and its notice, and Redo repeats both', async
   const { at, after, history, saved, opened } = watched(TASK)
   await after(at('transaction').unwrap())
   expect(history.steps.past.at(-1)!.value.removed).toEqual([])
-  expect(await after(history.undo)).toEqual([])
+  expect(await after(() => history.undo())).toEqual([])
   expect(saved()).toEqual(opened)
-  expect(await after(history.redo)).toEqual(['Save: p95<300ms?'])
+  expect(await after(() => history.redo())).toEqual(['Save: p95<300ms?'])
 })
 
 test('a successor gets the threshold by its name or by choice, and a step of the same name is offered its check', async () => {

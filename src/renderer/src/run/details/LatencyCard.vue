@@ -9,7 +9,7 @@ import { useRunCharts } from '../../charts/run-charts.ts'
 import { goalsOfSelection } from '../../charts/selected-part.ts'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useText } from '../../locales/use-text.ts'
-import { reuseEqual } from '../../stores/reuse-equal.ts'
+import { reuseEqual } from '../../../../shared/reuse-equal.ts'
 import ChartCard from '../common/ChartCard.vue'
 
 /** The percentiles over time, and on request the heat map with the same scale. */

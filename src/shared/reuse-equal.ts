@@ -1,4 +1,4 @@
-import { isRecord } from '../../../shared/records.ts'
+import { isRecord } from './records.ts'
 
 /**
  * Returns `after`, but reuses the parts of `before` that are equal. A bridge delivers new objects every second; reusing

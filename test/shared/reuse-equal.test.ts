@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { reuseEqual } from '../../../src/renderer/src/stores/reuse-equal.ts'
-import { runView } from '../synthetic-run.ts'
+import { reuseEqual } from '../../src/shared/reuse-equal.ts'
+import { runView } from '../renderer/synthetic-run.ts'
 
 const copy = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T
 
