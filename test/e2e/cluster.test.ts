@@ -15,6 +15,7 @@ let nginx: Nginx
 let chief: ServeProcess
 let desk: ServeProcess
 let hand: NodeProcess
+let dataOfHand: string
 let context: BrowserContext
 let page: Page
 
@@ -25,7 +26,8 @@ beforeEach(async () => {
   chief = await cluster.serve('chief', { priority: 9 })
   await until('chief to be master', async () => (await cluster.master())?.name === 'chief')
   desk = await cluster.serve('desk', { priority: 5 })
-  hand = await cluster.worker('hand')
+  dataOfHand = cluster.newDataDir()
+  hand = await cluster.worker('hand', { dataDir: dataOfHand })
   await cluster.joined(desk, 'chief', 'desk', 'hand')
   const opened = await openPage(desk.url)
   page = opened.page
@@ -107,6 +109,24 @@ describe('console of a cluster', () => {
     await expect.poll(() => page.getByTestId('run-state').innerText(), TIMEOUT).toContain('Running')
     await page.getByRole('link', { name: 'Nodes' }).click()
     await expect.poll(async () => row(await idOf('desk')).getAttribute('data-role'), TIMEOUT).toBe('master')
+    await page.getByTestId('present-master').getByText('desk is master.').waitFor()
+  })
+
+  test('a run says that it waits for drained nodes, and then fails, and a restart of a worker does not end its drain', async () => {
+    for (const name of ['chief', 'desk', 'hand']) await desk.call('node.drain', { id: await idOf(name) })
+    await until('all to be drained', async () => (await cluster.nodes()).every(({ drained }) => drained))
+    const banners = await watch(page, () => document.querySelector('[data-testid=wait-banner]')?.textContent)
+    const { id } = await desk.call('task.create', { spec: constantLoad(nginx.url, RATE, '10m') })
+    const { runId } = await desk.call('task.start', { id })
+    await page.evaluate((run) => (location.hash = `#/runs/${run}`), runId)
+    await page.getByTestId('run-state').waitFor()
+    const boots = (await cluster.nodes()).map(({ boot }) => boot)
+    await hand.kill()
+    await cluster.worker('hand', { dataDir: dataOfHand })
+    await until('hand to be back', async () => (await cluster.nodes()).some(({ boot }) => !boots.includes(boot)))
+    await page.getByTestId('verdict').getByText('No node could take the load within 15 s.').waitFor()
+    expect(await banners()).toContainEqual(expect.stringContaining('The run waits for a node. Drained: desk, chief'))
+    expect(await cluster.nodes()).toMatchObject([{ drained: true }, { drained: true }, { drained: true }])
   })
 
   test('nodes can be drained, resumed, prioritised and made master from their rows, with events, a log and commands to join', async () => {
@@ -124,8 +144,12 @@ describe('console of a cluster', () => {
     await expect.poll(() => row(handId).getAttribute('data-state'), TIMEOUT).toMatch(/^(ok|hot)$/)
 
     const priority = row(deskId).getByTestId('node-priority')
-    await priority.fill('12')
+    await priority.fill('500')
     await priority.press('Enter')
+    await page.getByTestId('notice').getByText('“500” is not a priority.').waitFor()
+    expect(await priority.inputValue()).toBe('5')
+    await priority.fill('12')
+    await priority.press('Tab')
     await until(
       'desk to be preferred',
       async () => (await cluster.nodes()).find(({ name }) => name === 'desk')?.priority === 12,

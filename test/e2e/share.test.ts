@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
+import { EXPORT_FORMATS } from '../../src/shared/contract/contract.ts'
 import { runCli, summaryOf } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
@@ -94,4 +95,32 @@ test('a result and a comparison are shared by a link that shows only them, until
     await target.stop()
     folder.remove()
   }
+})
+
+test('Share and the palette save a run in every format of the command', async () => {
+  const [folder, target] = [temporaryFolder(), await startCountingTarget()]
+  const { run } = summaryOf(await runCli(['run', target.url, '-n', '3', '--json'], { dataDir: folder.path }))
+  const host = await open('console', { dataDir: folder.path, locale: 'en' })
+  onTestFinished(async () => void (await Promise.all([host.close(), target.stop()])))
+  const { page } = host
+  async function saved(act: () => Promise<unknown>): Promise<[name: string, text: string]> {
+    const [file] = await Promise.all([page.waitForEvent('download'), act()])
+    return [file.suggestedFilename(), readFileSync(await file.path(), 'utf8')]
+  }
+  await page.evaluate((id) => (location.hash = `#/runs/${id}`), run.id)
+  await page.getByTestId('share-button').waitFor()
+  await page.keyboard.press('ControlOrMeta+k')
+  await page.getByTestId('palette-input').fill('junit')
+  const [, junit] = await saved(() => page.getByTestId('palette-entry').getByText('Export as JUnit').click())
+  expect(junit).toContain('<testsuite')
+
+  await page.getByTestId('share-button').click()
+  const endings = []
+  for (const format of EXPORT_FORMATS) {
+    const button = { html: 'report-button', stampede: 'run-file-button' }[format] ?? `export-${format}`
+    const [name, text] = await saved(() => page.getByTestId(button).click())
+    if (format === 'junit') expect(text).toBe(junit)
+    endings.push(name.split(run.id.slice(-8))[1])
+  }
+  expect(endings).toEqual(['.html', '.md', '.xml', '.csv', '.json', '.k6.json', '.hgrm', '.stampede'])
 })

@@ -160,6 +160,11 @@ function clusterOfRuns({ options, backend, results, stages }: Context, lost: Abo
 /** Notices of a node in a cluster about a moment. No later notice says that they are outdated. */
 const PASSING: ReadonlySet<string> = new Set(['cluster', 'master', 'lock', 'node-command'])
 
+/** Keeps a notice from browsers that connect later. A command still gets it, because it may begin to listen late. */
+function ofTheMoment({ stays }: AppOptions): { isOnce?: true } {
+  return stays === true ? { isOnce: true } : {}
+}
+
 function startNodeOf(context: Context): Promise<OwnNode> {
   const { limits, options, hub, board, backend, allowedHosts, ownRuns } = context
   const config = options.cluster?.node
@@ -181,7 +186,10 @@ function startNodeOf(context: Context): Promise<OwnNode> {
     files: context.files,
     isOwn: (runId) => ownRuns.has(runId),
     onNotice: ({ level, text, ...rest }) =>
-      board.notify(level, text, { ...rest, ...(backend.mode === 'redis' && PASSING.has(rest.id) && { isOnce: true }) }),
+      board.notify(level, text, {
+        ...rest,
+        ...(backend.mode === 'redis' && PASSING.has(rest.id) && ofTheMoment(options)),
+      }),
   })
 }
 
@@ -266,7 +274,7 @@ function startFeeds(context: Context, api: Api): () => void {
   return () => stops.forEach((stop) => stop())
 }
 
-function watchSockets({ hub, board, backend, tasks, ownRuns }: Context, api: Api): () => void {
+function watchSockets({ options, hub, board, backend, tasks, ownRuns }: Context, api: Api): () => void {
   const watch = new SocketWatch({
     task: (id) => tasks.task(id),
     nodesOf: async ({ nodes }) =>
@@ -276,18 +284,19 @@ function watchSockets({ hub, board, backend, tasks, ownRuns }: Context, api: Api
             ...row,
             share: nodes.find(({ id }) => id === row.info.id)?.share ?? 0,
           })),
-    tell: (runId, warning) => board.notify('warn', warning, { id: `${SOCKETS_NOTICE} ${runId} ${warning.key}` }),
+    tell: (runId, warning) =>
+      board.notify('warn', warning, { id: `${SOCKETS_NOTICE} ${runId} ${warning.key}`, ...ofTheMoment(options) }),
   })
   // A store that cannot be reached is reported elsewhere.
   return hub.on('run:changed', (view) => ownRuns.has(view.run.id) && void watch.read(view).catch(() => undefined))
 }
 
-function watchSharedWorkers({ hub, board, backend, ownRuns, stages }: Context): () => void {
+function watchSharedWorkers({ options, hub, board, backend, ownRuns, stages }: Context): () => void {
   const shared = new SharedWorkers({
     isOwn: (runId) => ownRuns.has(runId),
     nameOf: (runId) => backend.live.view(runId)?.run.spec.name,
     tell: (runId, now, afterwards) => {
-      board.notify('warn', now)
+      board.notify('warn', now, ofTheMoment(options))
       stages.warn(runId, texts({ text: afterwards }))
     },
   })

@@ -183,4 +183,16 @@ i.stall {
 i.warmup {
   background: color-mix(in srgb, var(--text-3) 20%, transparent);
 }
+@media (max-width: 640px) {
+  span {
+    padding-right: 8px;
+    overflow: hidden;
+    font-size: 11px;
+    text-overflow: ellipsis;
+  }
+  i {
+    width: 9px;
+    margin-right: 3px;
+  }
+}
 </style>

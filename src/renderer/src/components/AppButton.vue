@@ -75,4 +75,9 @@ withDefaults(defineProps<{ kind?: 'plain' | 'go' | 'stop'; keys?: string; small?
   background: var(--raised);
   border-color: var(--border-2);
 }
+@media (max-width: 640px) {
+  kbd {
+    display: none;
+  }
+}
 </style>

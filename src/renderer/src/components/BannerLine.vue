@@ -68,4 +68,13 @@ em {
 .warn .icon {
   color: var(--warn);
 }
+@media (max-width: 640px) {
+  .banner {
+    flex-wrap: wrap;
+    row-gap: 4px;
+  }
+  p {
+    flex-basis: 80%;
+  }
+}
 </style>

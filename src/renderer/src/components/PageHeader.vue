@@ -14,10 +14,13 @@ defineProps<{ title: string }>()
 <style scoped>
 .page-header {
   display: flex;
+  flex-wrap: wrap;
   align-items: center;
+  justify-content: flex-end;
   gap: 10px;
   flex: none;
-  height: 66px;
+  min-height: 66px;
+  padding: 10px 0;
 }
 h1 {
   white-space: nowrap;

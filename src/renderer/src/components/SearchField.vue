@@ -44,4 +44,12 @@ input {
 kbd {
   font: 500 11px/16px var(--font);
 }
+@media (max-width: 900px) {
+  .search {
+    width: 150px;
+  }
+  kbd {
+    display: none;
+  }
+}
 </style>

@@ -127,12 +127,19 @@ header {
   align-items: center;
   gap: 8px;
   flex: none;
-  height: 66px;
+  min-height: 66px;
+}
+@media (max-width: 1000px) {
+  header {
+    flex-wrap: wrap;
+    justify-content: flex-end;
+    padding: 10px 0;
+  }
 }
 .name {
   flex: 0 1 auto;
   min-width: 60px;
-  max-width: 480px;
+  max-width: min(480px, 100%);
   field-sizing: content;
   margin-left: -7px;
   padding: 3px 6px;

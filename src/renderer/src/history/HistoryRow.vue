@@ -98,13 +98,15 @@ useCommandItems(() => (props.hasCommands ? menu.value : []))
       >
     </NameCell>
     <td>{{ moment(run.startedAt, language) }}</td>
-    <td class="number">{{ elapsed(run.headline?.durationMs ?? null) }}</td>
+    <td class="number" :data-label="t('history.duration')">{{ elapsed(run.headline?.durationMs ?? null) }}</td>
     <td class="number" :title="load.includes(' / ') ? t('history.achieved') : undefined">{{ load || '–' }}</td>
     <td class="number">
       <span v-if="time && time.ms !== null" class="dim">{{ `p${time.percentile} ` }}</span
       >{{ latency(time?.ms ?? null) }}
     </td>
-    <td class="number">{{ percent(run.headline && headlineFailureRate(run.headline)) }}</td>
+    <td class="number" :data-label="t('tile.failedIterations')">
+      {{ percent(run.headline && headlineFailureRate(run.headline)) }}
+    </td>
     <td class="menu"><ActionMenu :label="t('history.more')" :items="() => menu" /></td>
   </tr>
   <tr v-if="noting">

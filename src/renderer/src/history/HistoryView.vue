@@ -138,7 +138,7 @@ function remove(removed: readonly Run[]): void {
   >
     <AppButton @click="router.push({ name: 'tasks' })">{{ t('history.toTasks') }}</AppButton>
   </EmptyState>
-  <table v-else-if="runs.list.length > 0" class="card list-table">
+  <table v-else-if="runs.list.length > 0" class="card list-table stacking">
     <thead>
       <tr>
         <th scope="col">

@@ -137,4 +137,10 @@ i {
 .chosen b {
   color: var(--text);
 }
+@media (max-width: 640px) {
+  ol > li {
+    grid-template-columns: minmax(0, 1fr);
+    gap: 0;
+  }
+}
 </style>

@@ -31,7 +31,7 @@ const figures = computed(() => [
 
 <template>
   <div class="card">
-    <table class="list-table">
+    <table class="list-table stacking">
       <thead>
         <tr>
           <th v-for="head in [t('node.name'), t('nodes.role'), t('nodes.state')]" :key="head" scope="col">

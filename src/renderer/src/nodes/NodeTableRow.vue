@@ -102,30 +102,43 @@ useCommandItems(() => (props.chosen || cluster.nodes.length === 1 ? menu.value :
       </span>
     </td>
     <template v-if="lost">
-      <td v-for="column in withOffset ? 6 : 5" :key="column" class="number">–</td>
+      <td v-for="column in withOffset ? 6 : 5" :key="column" class="number unknown">–</td>
     </template>
     <template v-else>
-      <td class="number" :class="{ warn: info.cpuPercent > OVERLOAD.cpuPercent && !stale }">
+      <td class="number" data-label="CPU" :class="{ warn: info.cpuPercent > OVERLOAD.cpuPercent && !stale }">
         <CpuTrend class="trend" :values="cluster.trends.get(info.id) ?? []" :stale="stale" />{{ ' ' }}
         <span class="cpu">{{ Math.round(info.cpuPercent) }}%</span>
       </td>
-      <td class="number" :class="{ warn: info.memoryPercent > OVERLOAD.memoryPercent && !stale }">
+      <td
+        class="number"
+        :data-label="t('nodes.memory')"
+        :class="{ warn: info.memoryPercent > OVERLOAD.memoryPercent && !stale }"
+      >
         {{ bytes((info.memoryPercent / 100) * info.memoryBytes) }}
         <span class="dim total">/ {{ bytes(info.memoryBytes) }}</span>
       </td>
-      <td class="number" :class="{ warn: info.loopLagMs > OVERLOAD.loopLagMs && !sentinel && !stale }">
+      <td
+        class="number"
+        :data-label="t('node.loopLag')"
+        :class="{ warn: info.loopLagMs > OVERLOAD.loopLagMs && !sentinel && !stale }"
+      >
         {{ sentinel ? '–' : latency(info.loopLagMs) }}
       </td>
-      <td class="number">{{ info.rttMs === 0 ? '–' : latency(info.rttMs) }}</td>
+      <td class="number" data-label="RTT">{{ info.rttMs === 0 ? '–' : latency(info.rttMs) }}</td>
       <td
         v-if="withOffset"
         class="number"
+        :data-label="t('nodes.offset')"
         :class="{ warn: isClockOff(row) && !stale }"
         :title="t('nodes.offsetTitle', { error: latency(info.clockErrorMs) })"
       >
         {{ latency(info.clockOffsetMs) }}
       </td>
-      <td class="number" :title="info.maxRate === null ? undefined : t('nodes.atMost', { rate: count(info.maxRate) })">
+      <td
+        class="number"
+        :data-label="t('nodes.load')"
+        :title="info.maxRate === null ? undefined : t('nodes.atMost', { rate: count(info.maxRate) })"
+      >
         {{ sentinel ? '–' : `${rateShort(info.startedPerSecond)}/s`
         }}<span v-if="info.maxRate !== null" class="dim"> ≤ {{ rateShort(info.maxRate) }}</span>{{ ' ' }}
         <span v-if="share !== null" class="dim share" :title="t('nodes.share', { share })" data-testid="node-share">{{
@@ -133,11 +146,13 @@ useCommandItems(() => (props.chosen || cluster.nodes.length === 1 ? menu.value :
         }}</span>
       </td>
     </template>
-    <td class="number">
+    <td class="number" :data-label="t('nodes.priority')">
       <template v-if="sentinel">–</template>
       <PriorityField v-else ref="priority" :row="row" :disabled="lost || stale" />
     </td>
-    <td class="number" :class="{ bad: row.state === 'incompatible' && !stale }">{{ releaseOf(info) }}</td>
+    <td class="number" :data-label="t('nodes.version')" :class="{ bad: row.state === 'incompatible' && !stale }">
+      {{ releaseOf(info) }}
+    </td>
     <td class="menu"><ActionMenu :label="t('nodes.more', { name: info.name })" :items="() => menu" /></td>
   </tr>
 </template>
@@ -197,6 +212,11 @@ b {
   .share {
     min-width: 0;
     width: auto;
+  }
+}
+@media (max-width: 900px) {
+  .unknown {
+    display: none;
   }
 }
 </style>

@@ -40,7 +40,7 @@ li {
   display: flex;
   align-items: center;
   gap: 4px;
-  height: 28px;
+  min-height: 28px;
   padding: 0 2px 0 12px;
   border: 1px solid var(--border);
   border-radius: 14px;
@@ -49,6 +49,7 @@ li {
   color: var(--text-2);
 }
 .close {
+  flex: none;
   width: 24px;
   height: 24px;
 }

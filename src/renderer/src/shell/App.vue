@@ -179,6 +179,7 @@ main {
 }
 @media (max-width: 640px) {
   .app {
+    --sidebar: 0px;
     grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
   }
 }

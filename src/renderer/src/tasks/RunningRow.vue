@@ -104,4 +104,14 @@ const part = computed(() => {
   height: 100%;
   background: var(--accent);
 }
+@media (max-width: 900px) {
+  .row {
+    flex-wrap: wrap;
+    row-gap: 6px;
+    padding-block: 8px 16px;
+  }
+  .name {
+    flex-basis: 80%;
+  }
+}
 </style>

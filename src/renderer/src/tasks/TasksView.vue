@@ -178,7 +178,7 @@ useCommandItems(() => selectedItems.value)
       <section v-if="tasks.running.length > 0" class="card" :aria-label="t('shell.running')">
         <RunningRow v-for="row in tasks.running" :key="row.task.id" :row="row" />
       </section>
-      <table v-if="shown.length > 0" class="card list-table">
+      <table v-if="shown.length > 0" class="card list-table stacking">
         <thead>
           <tr>
             <th scope="col">
@@ -236,14 +236,6 @@ useCommandItems(() => selectedItems.value)
 </template>
 
 <style scoped>
-/* With an environment, the buttons need a second row in the smallest window. */
-header.page-header {
-  flex-wrap: wrap;
-  justify-content: flex-end;
-  height: auto;
-  min-height: 66px;
-  padding: 10px 0;
-}
 .list {
   display: flex;
   flex-direction: column;

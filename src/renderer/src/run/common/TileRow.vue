@@ -13,6 +13,16 @@
   background: var(--border);
   overflow: hidden;
 }
+@media (640px < width <= 1000px) {
+  .tiles {
+    display: flex;
+    flex-wrap: wrap;
+  }
+  .tiles > :deep(.tile) {
+    flex: 1 1 110px;
+    min-width: min-content;
+  }
+}
 @media (max-width: 640px) {
   .tiles {
     grid-auto-flow: row;

@@ -193,4 +193,11 @@ b {
     padding-right: 8px;
   }
 }
+@media (max-width: 640px) {
+  .name {
+    min-width: 100px;
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+}
 </style>
