@@ -296,7 +296,8 @@ function watchSharedWorkers({ options, hub, board, backend, ownRuns, stages }: C
     isOwn: (runId) => ownRuns.has(runId),
     nameOf: (runId) => backend.live.view(runId)?.run.spec.name,
     tell: (runId, now, afterwards) => {
-      board.notify('warn', now, ofTheMoment(options))
+      // The run keeps the warning for its result.
+      board.notify('warn', now, { isBrief: options.stays === true })
       stages.warn(runId, texts({ text: afterwards }))
     },
   })

@@ -80,7 +80,7 @@ function ticksOf({ scale, yOf }: PlacedLane): number[] {
     </template>
     <template #labels="{ box }">
       <p v-for="lane in lanesIn(box)" :key="lane.key" :style="{ top: `${lane.top - 22}px` }">
-        <span><b>{{ lane.title }}</b> {{ lane.sub }}</span>
+        <span><b>{{ lane.title }}</b> <span class="sub">{{ lane.sub }}</span></span>
         <template v-for="{ name, colour, style } in lane.lines" :key="name">
           <span v-if="name"><i :class="style" :style="{ color: `var(--${colour})` }" />{{ name }}</span>
         </template>
@@ -151,7 +151,7 @@ p {
   pointer-events: none;
 }
 /* Covers the marks that run through all lanes. */
-span {
+p > span {
   padding-right: 14px;
   background: var(--surface);
 }
@@ -184,7 +184,10 @@ i.warmup {
   background: color-mix(in srgb, var(--text-3) 20%, transparent);
 }
 @media (max-width: 640px) {
-  span {
+  span:not(:only-child) > .sub {
+    display: none;
+  }
+  p > span {
     padding-right: 8px;
     overflow: hidden;
     font-size: 11px;

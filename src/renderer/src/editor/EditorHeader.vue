@@ -133,7 +133,7 @@ header {
   header {
     flex-wrap: wrap;
     justify-content: flex-end;
-    padding: 10px 0;
+    padding: 10px 0 17px;
   }
 }
 .name {
