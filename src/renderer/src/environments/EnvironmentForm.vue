@@ -164,6 +164,11 @@ form {
   align-items: start;
   gap: 8px;
 }
+@media (max-width: 1000px) {
+  .top {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
 .monitors {
   display: grid;
   gap: 6px;
