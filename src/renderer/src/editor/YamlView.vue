@@ -44,7 +44,7 @@ const problems = computed(() => {
       data-testid="text-problems"
       @go="editor?.goToLine($event.line)"
     />
-    <footer v-if="(edit.isOutdated || edit.error) && draft.state !== 'conflict'">
+    <footer v-if="(edit.isOutdated || edit.error) && draft.state !== 'conflict'" :class="{ choice: edit.isOutdated }">
       <span class="warn">{{ t(edit.isOutdated ? 'yaml.outdated' : 'yaml.notApplied') }}</span>
       <button v-if="edit.isOutdated" type="button" class="link" @click="edit.keep">{{ t('yaml.keep') }}</button>
       <button type="button" class="link" @click="edit.discard">{{ t('yaml.discard') }}</button>
@@ -68,5 +68,11 @@ footer {
   padding: 8px 14px;
   border-top: 1px solid var(--border);
   font-size: 12px;
+}
+/* At the top, where no notification covers it. */
+.choice {
+  order: -1;
+  border-top: 0;
+  border-bottom: 1px solid var(--border);
 }
 </style>

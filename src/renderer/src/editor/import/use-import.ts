@@ -9,6 +9,8 @@ import { asksForServer, asksForValue, hasReason, kindOfReason, reasonOf } from '
 import type { StartWarning } from '../../../../shared/task/preparation.ts'
 import { useText } from '../../locales/use-text.ts'
 import { isK6Script } from '../../../../shared/imports/k6-script.ts'
+import { snapshotOf } from '../../stores/documents/form.ts'
+import { isEqual } from '../../stores/documents/merge.ts'
 import { usePostmanFiles } from '../../stores/postman-files.ts'
 import { thresholdText } from '../checks/threshold-form.ts'
 import type { NamedForm } from '../names/name-lists.ts'
@@ -75,7 +77,14 @@ export function useImport(
     keptThresholds.value = isKept ? form.thresholds.map(thresholdText) : []
     canUndo.value = true
     stopWatching()
-    stopWatching = watch(form, () => edited(imported), { deep: true, once: true })
+    // A save changes these two fields, and is no edit.
+    const fieldsNow = (): object => ({ ...snapshotOf(form), wording: null, masksOf: null })
+    const filled = fieldsNow()
+    stopWatching = watch(
+      () => isEqual(fieldsNow(), filled),
+      () => edited(imported),
+      { once: true },
+    )
   }
 
   /** After an edit, the message stays only if it lists skipped parts or offers further choices. */
