@@ -4,6 +4,8 @@ import { expect, onTestFinished, test } from 'vitest'
 import { temporaryFolder } from '../support/folder.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
+import { openTab } from './editor-places.ts'
+import { fillCode } from './fill-code.ts'
 import { desktopTest, open } from './host.ts'
 import { serve } from '../support/answering-server.ts'
 import { runCli, summaryOf } from '../support/cli.ts'
@@ -46,6 +48,30 @@ test('the editor follows its file, asks in a conflict, and shows the error of a 
   await page.getByTestId('broken-file').getByText('line 6').waitFor()
   await page.getByTestId('conflict').waitFor()
   expect(await violations(page)).toEqual([])
+})
+
+test('an invalid text is not called saved, outlasts a reload, and is kept as a copy in a conflict', async () => {
+  const { folder, write, read } = project()
+  const host = await open('console', { folder, locale: 'en' })
+  onTestFinished(() => host.close())
+  const { page } = host
+  const [text, state] = [page.getByTestId('task-text'), page.locator('header .saved')]
+  await page.getByTestId('task-row').click()
+  await openTab(page, 'yaml')
+  await fillCode(text, SHOP.replace('shop', '[typed'))
+  await expect.poll(() => state.innerText(), TIMEOUT).toBe('not saved')
+  await page.reload()
+  await page.getByRole('tab', { name: /^YAML/ }).click()
+  await expect.poll(() => text.innerText(), TIMEOUT).toContain('[typed')
+
+  const theirs = `${SHOP.replace('shop', 'theirs')}# outside\n`
+  write(theirs)
+  await page.getByTestId('conflict').waitFor(TIMEOUT)
+  expect(await violations(page)).toEqual([])
+  await fillCode(text, SHOP.replace('shop', 'typed'))
+  await page.getByTestId('keep-theirs').click()
+  await expect.poll(() => state.innerText(), TIMEOUT).toBe('saved')
+  expect([read(), read('shop.conflict.yaml')]).toEqual([theirs, SHOP.replace('shop', 'typed')])
 })
 
 test('the console offers to link a folder that resembles a missing one', async () => {
