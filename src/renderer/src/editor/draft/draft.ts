@@ -76,20 +76,8 @@ export function createDraft() {
     }
   }
 
-  return reactive({
-    ...selection,
-    ...fields,
-    ...saving,
-    viewOf,
-    form,
-    spec,
-    load,
-    visit,
-    problems,
-    warnings,
-    removals,
-    fill,
-  })
+  const parts = { ...selection, ...fields, ...saving }
+  return reactive({ ...parts, viewOf, form, spec, load, visit, problems, warnings, removals, fill })
 }
 
 /** Maps a load path that the parser reports, for the task or a scenario, to the path of its form field. */

@@ -16,6 +16,7 @@ import { undecidedIn } from '../removals/removals.ts'
 import { formWithoutSecrets, withSecrets } from './form-secrets.ts'
 import { taskForm } from './task-form.ts'
 import { mergeForms } from './task-merge.ts'
+import type * as TaskText from './task-text.ts'
 import { parseForm, rebased, taskValue, type TaskValue } from './task-value.ts'
 import { maskText, unmaskText } from './text-secrets.ts'
 import { takeEarlierDraft, upgradeDraft } from './upgrade-draft.ts'
@@ -26,7 +27,7 @@ export interface TaskStores {
   environments: ReturnType<typeof useEnvironments>
 }
 
-let texts: typeof import('./task-text.ts') | undefined
+let texts: typeof TaskText | undefined
 
 /** To be awaited before a task with a typed text is opened, merged or written. */
 export async function loadTexts(): Promise<void> {

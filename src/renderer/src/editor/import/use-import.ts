@@ -77,14 +77,7 @@ export function useImport(
     keptThresholds.value = isKept ? form.thresholds.map(thresholdText) : []
     canUndo.value = true
     stopWatching()
-    // A save changes these two fields, and is no edit.
-    const fieldsNow = (): object => ({ ...snapshotOf(form), wording: null, masksOf: null })
-    const filled = fieldsNow()
-    stopWatching = watch(
-      () => isEqual(fieldsNow(), filled),
-      () => edited(imported),
-      { once: true },
-    )
+    stopWatching = onFirstEdit(form, () => edited(imported))
   }
 
   /** After an edit, the message stays only if it lists skipped parts or offers further choices. */
@@ -129,6 +122,13 @@ function usePasteInto(draft: Target, isNew: () => boolean, accept: (imported: Pa
     await reads.read(parseText(text), (imported) => imported !== null && take(imported), notices.showError)
   }
   return { paste, outdate: () => reads.outdate() }
+}
+
+/** Returns the function that ends the wait. A save changes two fields of the form, and is no edit. */
+function onFirstEdit(form: object, listener: () => void): () => void {
+  const fieldsNow = (): object => ({ ...snapshotOf(form), wording: null, masksOf: null })
+  const first = fieldsNow()
+  return watch(() => isEqual(fieldsNow(), first), listener, { once: true })
 }
 
 /** Returns a function that saves the task, opens a new one and returns the former id. An incomplete task stays open. */

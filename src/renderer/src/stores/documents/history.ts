@@ -1,4 +1,4 @@
-import { shallowReactive, shallowRef } from 'vue'
+import { shallowReactive, shallowRef, type ShallowRef } from 'vue'
 
 const MAX_STEPS = 200
 /** Typing in one field is one step, unless the user pauses for longer. */
@@ -23,7 +23,7 @@ export type History<Value> = ReturnType<typeof createHistory<Value>>
 
 /** A value with the steps of Undo and Redo. They are only in memory, because they can contain secrets. */
 export function createHistory<Value>(first: Value) {
-  const present = shallowRef<Value>(first)
+  const present: ShallowRef<Value> = shallowRef(first)
   const [past, future] = [shallowReactive<Step<Value>[]>([]), shallowReactive<Step<Value>[]>([])]
   let typing: { field: unknown; at: number } | null = null
 
