@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { closing } from '../support/closing.ts'
@@ -89,6 +89,31 @@ test('the user can leave the page or go on typing while an environment is being 
   await page.getByTestId('environment-save').dblclick()
   await page.getByRole('button', { name: 'test https://test.example' }).waitFor()
   expect(await page.locator('form').getByRole('alert').count()).toBe(0)
+})
+
+test('a reload keeps an edit and names the secret to type again, and an edit of the file survives too', async () => {
+  const folder = temporaryFolder()
+  onTestFinished(() => folder.remove())
+  const path = join(folder.path, 'stampede.environments.yaml')
+  const file = (region: string) =>
+    `schema: stampede.environments/1\nenvironments: { qa: { variables: { region: ${region} } } }`
+  writeFileSync(path, file('eu'))
+  const { page } = closing(await open('console', { locale: 'en', folder: folder.path }))
+  await page.getByRole('link', { name: 'Environments' }).click()
+  const [variables, secrets] = ['Variables', 'Secrets'].map((name) => page.getByRole('group', { name }))
+  await variables.getByLabel('Value 1').fill('mine')
+  await secrets.getByLabel('Name 1').fill('region')
+  await secrets.getByText('region is listed twice.').waitFor()
+  await secrets.getByLabel('Name 1').fill('pin')
+  await secrets.getByLabel('Value 1').fill('correct-horse')
+  await page.reload()
+  await secrets.getByText('Type the value of pin again.').waitFor()
+  writeFileSync(path, file('theirs'))
+  await secrets.getByLabel('Value 1').fill('correct-horse')
+  await page.getByTestId('keep-mine').click()
+  await page.getByRole('button', { name: 'qa (conflict)' }).click()
+  await expect.poll(() => variables.getByLabel('Value 1').inputValue(), TIMEOUT).toBe('theirs')
+  expect(readFileSync(path, 'utf8')).toMatch(/mine.*pin.*theirs/s)
 })
 
 test('the editor tries and runs a script that needs the variables of its environment, also to find a file', async () => {
