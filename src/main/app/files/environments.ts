@@ -72,9 +72,12 @@ export class Environments implements EnvironmentStore {
   /** Throws AppError `not-found` and `bad-input`. */
   resolve(name: string): Promise<ResolvedEnvironment> {
     return this.#changes.run(async () => {
-      const { environments, values } = await this.#readWithSecrets()
+      const folder = this.#parts.folder()
+      const { environments } = await this.#read(folder)
       const environment = named(environments, name)
-      return { ...environment, secretValues: secretValuesOf(environment, values.get(name)) }
+      // Only secrets need the data folder, which a pipeline may lack.
+      const values = environment.secrets?.length ? await this.#secretsOf(folder).read(environments) : undefined
+      return { ...environment, secretValues: secretValuesOf(environment, values?.get(name)) }
     })
   }
 
@@ -175,9 +178,13 @@ export class Environments implements EnvironmentStore {
   async #readWithSecrets(): Promise<Stored> {
     const folder = this.#parts.folder()
     const source = await this.#read(folder)
-    const scopes = folder === null ? [null] : readRecord(dataDirOf(this.#parts.dataDir), folder).secretScopes
-    const secrets = new EnvironmentSecrets(this.#parts.secrets, scopes)
+    const secrets = this.#secretsOf(folder)
     return { ...source, folder, secrets, values: await secrets.read(source.environments) }
+  }
+
+  #secretsOf(folder: string | null): EnvironmentSecrets {
+    const scopes = folder === null ? [null] : readRecord(dataDirOf(this.#parts.dataDir), folder).secretScopes
+    return new EnvironmentSecrets(this.#parts.secrets, scopes)
   }
 
   /** @param from the former name of the environment. */

@@ -186,4 +186,9 @@ b {
 .last {
   margin-left: auto;
 }
+@media (max-width: 640px) {
+  .top {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
 </style>

@@ -180,4 +180,9 @@ small {
   gap: 8px;
   margin-top: 12px;
 }
+@media (max-width: 640px) {
+  .page {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
 </style>

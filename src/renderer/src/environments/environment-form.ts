@@ -6,12 +6,7 @@ import { msg } from '../../../shared/messages/en/project.ts'
 import { defined, mapStrings } from '../../../shared/records.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { isSecretField, isSecretHeader } from '../../../shared/task/secret-names.ts'
-import {
-  monitorForm,
-  monitorsInput,
-  withoutMonitorSecrets,
-  type MonitorForm,
-} from '../editor/monitors/monitor-form.ts'
+import { monitorForm, monitorsInput, withoutMonitorSecrets, type MonitorForm } from '../editor/monitors/monitor-form.ts'
 
 export interface Row {
   name: string

@@ -8,13 +8,11 @@ import { useSettings } from '../stores/settings.ts'
 import TextSetting from './TextSetting.vue'
 
 /** A setting that is a whole number. If the least is 1, it may also be empty. */
-const { path, least = 1, most } = defineProps<{
-  label: string
-  path: string
-  value: number | null
-  least?: 0 | 1
-  most: number
-}>()
+const {
+  path,
+  least = 1,
+  most,
+} = defineProps<{ label: string; path: string; value: number | null; least?: 0 | 1; most: number }>()
 const [store, { t }] = [useSettings(), useText()]
 
 async function save(text: string): Promise<void> {

@@ -72,7 +72,13 @@ async function rotate(secret: string): Promise<void> {
       @click="attempt(generate)"
     />
   </StoredSecret>
-  <DialogBox v-if="offered" open :title="t('cluster.rotateTitle')" :width="520" @update:open="isChanging || (offered = null)">
+  <DialogBox
+    v-if="offered"
+    open
+    :title="t('cluster.rotateTitle')"
+    :width="520"
+    @update:open="isChanging || (offered = null)"
+  >
     <p>{{ t('cluster.rotateText') }}</p>
     <CopyField :text="offered" :label="t('cluster.secret')" testid="offered-secret" />
     <p v-if="problem" class="bad" role="alert">{{ problem }}</p>

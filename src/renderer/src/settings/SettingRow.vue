@@ -41,4 +41,10 @@ small {
   gap: 6px 8px;
   min-width: 0;
 }
+@media (max-width: 640px) {
+  .setting {
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+  }
+}
 </style>
