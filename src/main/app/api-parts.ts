@@ -47,10 +47,8 @@ export function apiParts(
     live,
     viewOfOtherProcess: (runId) => others?.view(runId) ?? null,
     ...environmentParts({ options, hub, backend, secrets, tasks }),
-    settings: local,
+    ...settingParts({ options, hub, backend }),
     tell: (text) => board.notify('warn', text),
-    givenSettings: givenSettings(options),
-    publishSettings: () => hub.emit('settings:changed', {}),
     thisNode: { id: nodeId, mode, address, namespace, ...loginOfNodes(redisOf(options).redis) },
     capabilities: capabilitiesOf(options.host ?? 'console', secrets),
     data: () =>
@@ -74,7 +72,6 @@ export function apiParts(
     readProto: async (files) => (await import('./files/proto-files.ts')).readProtoFiles(files),
     ...importParts(options),
     demoTarget: (forExamples) => demo.target(forExamples),
-    testRedis: redisTest(options),
     ...clusterChanges(options),
     keepRun: (run, summary) => local.keepRun(run, summary),
     ...(backend.combined === null ? {} : { keepCopy: backend.combined.keepCopy, clusterTasks: backend.tasks }),
@@ -91,6 +88,22 @@ export function apiParts(
     recordings: recordingsWith(options.openRecordedWindow),
     recording: options.recording ?? currentRecording((view) => hub.emit('record:changed', view)),
     continueInBackground: (work) => background.add(work),
+  }
+}
+
+function settingParts({
+  options,
+  hub,
+  backend,
+}: Pick<Context, 'options' | 'hub' | 'backend'>): Pick<
+  ApiParts,
+  'settings' | 'givenSettings' | 'publishSettings' | 'testRedis'
+> {
+  return {
+    settings: backend.local,
+    givenSettings: givenSettings(options),
+    publishSettings: () => hub.emit('settings:changed', {}),
+    testRedis: redisTest(options),
   }
 }
 

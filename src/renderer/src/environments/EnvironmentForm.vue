@@ -6,12 +6,12 @@ import FieldFrame from '../components/FieldFrame.vue'
 import { createFieldProblems, provideFieldProblems } from '../editor/fields/field-problems.ts'
 import MonitorList from '../editor/monitors/MonitorList.vue'
 import type { TestContext } from '../editor/monitors/use-monitor-test.ts'
-import UndoButtons from '../editor/UndoButtons.vue'
+import UndoButtons from '../components/UndoButtons.vue'
 import { useText } from '../locales/use-text.ts'
 import { editInForm } from '../stores/documents/form.ts'
 import { useEnvironments } from '../stores/environments.ts'
 import type { EditedEnvironment } from './edited-environments.ts'
-import { formOf, problemsOf, repeatedNames } from './environment-form.ts'
+import { formOf, formProblems, repeatedNames } from './environment-form.ts'
 import EnvironmentRows from './EnvironmentRows.vue'
 
 /** Edits one environment. Another one needs another instance. */
@@ -38,7 +38,7 @@ const problems = computed(() => {
     ...one,
     path: one.path.replace(/^environment\./, ''),
   }))
-  return [...(showsAll.value ? problemsOf : repeatedNames)(edited.value, source.otherNames), ...refused]
+  return [...(showsAll.value ? formProblems : repeatedNames)(edited.value, source.otherNames), ...refused]
 })
 const fields = createFieldProblems(problems, ref([]), (path) => path)
 fields.showAll.value = true

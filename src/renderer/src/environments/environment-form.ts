@@ -86,7 +86,7 @@ export function repeatedNames(form: EnvironmentFields, taken: readonly string[])
 }
 
 /** Why the form cannot be saved. */
-export function problemsOf(form: EnvironmentFields, taken: readonly string[]): Problem[] {
+export function formProblems(form: EnvironmentFields, taken: readonly string[]): Problem[] {
   const repeated = repeatedNames(form, taken)
   return repeated.length > 0 ? repeated : environmentProblems(changeOf(form).environment)
 }
@@ -104,7 +104,7 @@ export function withRenamedUses(form: EnvironmentFields, before: EnvironmentFiel
     }
   const rename = (text: string): string =>
     text.replaceAll(/(?<=\{\{\s*(?:env|vars)\.)[\w-]+/g, (name) => renamed.get(name) ?? name)
-  return { ...form, monitors: mapStrings(form.monitors, rename) as MonitorForm[] }
+  return { ...form, monitors: mapStrings(form.monitors, rename) }
 }
 
 const isReference = (text: string): boolean => text.includes('{{')

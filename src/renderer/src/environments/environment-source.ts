@@ -10,7 +10,7 @@ import type { useEnvironments } from '../stores/environments.ts'
 import {
   changeOf,
   formOf,
-  problemsOf,
+  formProblems,
   withoutSecrets,
   withRenamedUses,
   withSecrets,
@@ -61,7 +61,7 @@ export class EnvironmentSource implements DocumentSource<EnvironmentFields> {
   }
 
   key = (): string => environmentKey(this.#list, this.name)
-  isComplete = (form: EnvironmentFields): boolean => problemsOf(form, this.otherNames).length === 0
+  isComplete = (form: EnvironmentFields): boolean => formProblems(form, this.otherNames).length === 0
   withSecrets = withSecrets
   withoutSecrets = (form: EnvironmentFields): EnvironmentFields =>
     withoutSecrets(form, this.stored()?.value ?? formOf({ name: '' }))

@@ -9,18 +9,12 @@ import { remember, remembered } from './remembered.ts'
 const KEY = 'stampede.environment'
 /** Many tasks can change at once. The environments are read once for all of them, after this many ms. */
 const RELOAD_MS = 300
+const NONE: EnvironmentList = { environments: [], setSecrets: {}, secretIds: {}, folder: null, file: null, error: null }
 
 /** The environments, and the one in which this window runs and tries tasks. */
 export const useEnvironments = defineStore('environments', () => {
   const bridge = useBridge()
-  const list = shallowRef<EnvironmentList>({
-    environments: [],
-    setSecrets: {},
-    secretIds: {},
-    folder: null,
-    file: null,
-    error: null,
-  })
+  const list = shallowRef(NONE)
   const all = computed(() => list.value.environments)
   /** Empty for none. A name stays if its environment disappears, so that a run fails instead of going elsewhere. */
   const selected = ref(remembered(KEY) ?? '')

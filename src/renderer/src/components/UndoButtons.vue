@@ -1,11 +1,13 @@
 <script setup lang="ts">
-import IconButton from '../components/IconButton.vue'
+import type { Ref } from 'vue'
+import IconButton from './IconButton.vue'
 import { useCommands } from '../composables/use-commands.ts'
 import { useText } from '../locales/use-text.ts'
-import type { Undo } from './draft/use-undo.ts'
 
 /** Undo and redo of the edits of a document. Inside a text field, the keys belong to that field. */
-const props = defineProps<{ history: Pick<Undo, 'canUndo' | 'canRedo' | 'undo' | 'redo'> }>()
+const props = defineProps<{
+  history: Record<'canUndo' | 'canRedo', Readonly<Ref<boolean>>> & Record<'undo' | 'redo', () => void>
+}>()
 const { t } = useText()
 const { canUndo, canRedo, undo, redo } = props.history
 
