@@ -26,10 +26,16 @@ test('a visit in a browser becomes a task that runs as several users', async () 
   await recording.waitForOutput(/at http:\S+,/)
   const browser = await chromium.connectOverCDP(/at (http:\S+),/.exec(printed)![1]!)
   const page = browser.contexts()[0]!.pages()[0]!
+  await page.locator('input[name=user]').pressSequentially('ada')
+  await page.locator('input[name=pass]').pressSequentially('lovelace-mistyped')
+  await page.getByRole('button').click()
+  await page.getByText('Wrong name or password.').waitFor()
+  await page.goto(`${app.url}/login`)
   await useNotes(page)
   recording.child.kill('SIGINT')
 
   const { code, stderr } = await recording.ended
+  expect(stderr).toContain('Left out:\n  POST /login: it belongs to a failed login that was followed by a good one')
   expect(stderr).toContain('Wrote notes.yaml. Run it: stampede run notes.yaml')
   expect(code).toBe(0)
   expect(readFileSync(join(folder.path, 'notes.yaml'), 'utf8') + stderr).not.toMatch(/lovelace|builder/)

@@ -225,7 +225,7 @@ export const recordText = {
     'zh-CN': '每个步骤都会检查状态码。以下检查还能发现状态码正常的失败。不合适的步骤和检查可以关闭。',
   },
   'review.neededBy': {
-    en: 'Step {steps} needs its {values}, and is dropped with it. | Steps {steps} need its {values}, and are dropped with it.',
+    en: 'Step {steps} needs its {values}, and would go with it. | Steps {steps} need its {values}, and would go with it.',
     'zh-CN': '第 {steps} 步需要它的 {values}，会随它一起去掉。',
   },
   'review.beginsSession': {

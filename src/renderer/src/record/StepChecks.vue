@@ -81,7 +81,7 @@ function tieOf({ neededBy, beginsSession }: ReviewStep): string {
             </div>
           </td>
           <td>
-            <div v-for="check in checks" :key="check.id" class="line">
+            <div v-for="check in checks" :key="check.id" class="line check">
               <label class="kind">
                 <input
                   type="checkbox"
@@ -181,6 +181,14 @@ input {
   flex: 0 0 176px;
   align-items: flex-start;
   gap: 8px;
+}
+.check {
+  flex-wrap: wrap;
+  row-gap: 2px;
+}
+.how {
+  flex: 1 1 130px;
+  min-width: 0;
 }
 .caution {
   display: block;

@@ -26,7 +26,7 @@ export const useRecording = defineStore('recording', () => {
   /** A HAR file is being read, which can take seconds. */
   const reading = ref(false)
   const { forgetAccounts, ...accounts } = createAccounts((text) => show(bridge.invoke('record.accounts', { text })))
-  const { forgetChoices, ...choices } = createChoices(view, (change) => bridge.invoke('record.draft', change))
+  const choices = createChoices(view, (change) => bridge.invoke('record.draft', change))
   const reads = createReads()
 
   function listen(): () => void {
@@ -63,7 +63,6 @@ export const useRecording = defineStore('recording', () => {
     reads.outdate()
     view.value = null
     forgetAccounts()
-    forgetChoices()
   }
 
   return {
@@ -114,8 +113,10 @@ function createChoices(view: Ref<RecordingView | null>, send: (change: ReviewDra
     kept = now
   }
 
+  /** Takes the fields of a recording that has appeared, or forgets those of one that is gone. */
   function adopt(): void {
     kept = view.value?.draft ?? {}
+    if (view.value === null) return forgetChoices()
     plan.value = { ...plan.value, ...kept.plan }
     target.value = kept.target ?? target.value
     transactionChoices.value = kept.transactionChoices ?? transactionChoices.value
@@ -137,7 +138,7 @@ function createChoices(view: Ref<RecordingView | null>, send: (change: ReviewDra
     transactionChoices.value = {}
   }
 
-  return { target, plan, transactionChoices, replaced, aimAt, forgetChoices }
+  return { target, plan, transactionChoices, replaced, aimAt }
 }
 
 function changesOf<T extends object>(now: T, before: T): Partial<T> {
