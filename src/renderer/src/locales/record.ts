@@ -225,8 +225,8 @@ export const recordText = {
     'zh-CN': '每个步骤都会检查状态码。以下检查还能发现状态码正常的失败。不合适的步骤和检查可以关闭。',
   },
   'review.neededBy': {
-    en: 'Step {steps} needs its {values}, and would go with it. | Steps {steps} need its {values}, and would go with it.',
-    'zh-CN': '第 {steps} 步需要它的 {values}，会随它一起去掉。',
+    en: 'Step {steps} would go with it, and needs its | Steps {steps} would go with it, and need its',
+    'zh-CN': '第 {steps} 步会随它一起去掉，因为需要它的',
   },
   'review.beginsSession': {
     en: 'Later steps may need its login or cookie.',

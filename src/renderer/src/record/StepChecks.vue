@@ -39,13 +39,6 @@ async function toggleStep(step: number, { target }: Event): Promise<void> {
 const MAX_NAMED = 5
 const some = (all: readonly (string | number)[]): string =>
   [...all.slice(0, MAX_NAMED), ...(all.length > MAX_NAMED ? ['…'] : [])].join(t('review.comma'))
-
-/** What dropping a step does to the others. */
-function tieOf({ neededBy, beginsSession }: ReviewStep): string {
-  const { steps = [], values = [] } = neededBy ?? {}
-  const needed = steps.length > 0 && t('review.neededBy', { n: steps.length, steps: some(steps), values: some(values) })
-  return [needed, beginsSession && t('review.beginsSession')].filter(Boolean).join(' ')
-}
 </script>
 
 <template>
@@ -60,7 +53,12 @@ function tieOf({ neededBy, beginsSession }: ReviewStep): string {
         </tr>
       </thead>
       <tbody v-for="[transaction, steps] in transactions" :key="transaction">
-        <tr v-for="({ name, number, checks, unproven, lacksBody, isDropped, droppedWith }, i) in steps" :key="name">
+        <tr
+          v-for="(
+            { name, number, checks, unproven, lacksBody, isDropped, droppedWith, neededBy, beginsSession }, i
+          ) in steps"
+          :key="name"
+        >
           <th v-if="i === 0" scope="rowgroup" :rowspan="steps.length" data-testid="record-transaction">
             {{ transaction || '–' }}
           </th>
@@ -77,7 +75,11 @@ function tieOf({ neededBy, beginsSession }: ReviewStep): string {
               <span class="mono" :class="{ dropped: isDropped }">{{ name }}</span>
             </label>
             <div :id="`record-tie-${number}`" class="tie" :class="{ warn: isDropped }" data-testid="record-tie">
-              {{ tieOf(steps[i]!) }}
+              <div v-if="neededBy">
+                {{ t('review.neededBy', { n: neededBy.steps.length, steps: some(neededBy.steps) }) }}
+                <code>{{ some(neededBy.values) }}</code>
+              </div>
+              <div v-if="beginsSession">{{ t('review.beginsSession') }}</div>
             </div>
           </td>
           <td>
