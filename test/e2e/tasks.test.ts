@@ -86,6 +86,38 @@ test('several tasks can be run together, compared, deleted and restored, and one
   }
 })
 
+test('a deleted task comes back by Undo and from the bin, which asks before it is emptied', async () => {
+  const folder = temporaryFolder()
+  await createTasks(folder.path, 'http://127.0.0.1:9/', { rate: 1, duration: '1s' })
+  const host = await open('console', { dataDir: folder.path, locale: 'en' })
+  onTestFinished(() => host.close().finally(() => folder.remove()))
+  const { page } = host
+  const [bin, count] = [page.getByTestId('bin'), () => page.getByRole('checkbox', { includeHidden: true }).count()]
+  const remove = async (name, left): Promise<void> => {
+    await chooseInMenu(page, `More actions for ${name}`, 'Delete')
+    await expect.poll(count, TIMEOUT).toBe(left)
+    await page.getByText(`${name} was deleted.`).first().waitFor()
+  }
+  await page
+    .getByRole('navigation')
+    .getByRole('link', { name: /^Tasks/ })
+    .click()
+  await remove('first', 1)
+  await page.keyboard.press('Control+z')
+  await expect.poll(count, TIMEOUT).toBe(2)
+
+  await remove('first', 1)
+  await remove('second', 0)
+  await page.reload()
+  await page.getByRole('button', { name: '2 tasks in the bin' }).click()
+  await bin.getByRole('button', { name: 'Restore second from the bin' }).click()
+  await expect.poll(count, TIMEOUT).toBe(1)
+  await bin.getByTestId('empty-bin').click()
+  await bin.getByText('Delete this task and its secrets for good?').waitFor()
+  await bin.getByTestId('erase').click()
+  await bin.getByText('The bin is empty.').waitFor()
+})
+
 test('tasks are moved into folders, which can be closed and filtered', async () => {
   const [folder, target] = [temporaryFolder(), await startCountingTarget()]
   for (const task of ['first', 'second'])

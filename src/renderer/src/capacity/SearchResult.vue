@@ -10,6 +10,7 @@ import { useCommands } from '../composables/use-commands.ts'
 import { evidenceQuery, type Evidence } from '../run/findings/evidence.ts'
 import FindingsCard from '../run/findings/FindingsCard.vue'
 import { useText } from '../locales/use-text.ts'
+import { useBridge } from '../stores/bridge.ts'
 import { useCapacity } from '../stores/capacity.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
@@ -21,7 +22,7 @@ import { useSearchReport } from '../composables/use-searches.ts'
 /** The result in one sentence, then the measurements behind it. */
 const props = defineProps<{ search: CapacityView }>()
 const [tasks, notices, router, saveReport] = [useTasks(), useNotices(), useRouter(), useSearchReport()]
-const { t, sentenceText, language } = useText()
+const [bridge, { t, sentenceText, language }] = [useBridge(), useText()]
 
 const panels = computed(() => capacityCurve(props.search, t))
 const hasResult = computed(() => props.search.status !== 'running' && panels.value.length > 0)
@@ -68,9 +69,10 @@ async function saveOnce(level: number): Promise<void> {
 async function save(level: number): Promise<void> {
   const { taskId, taskName, by } = props.search
   // The backend makes the copy, because the UI never receives the task's secrets.
-  const { id, spec } = await tasks.clone(taskId)
+  const { id, spec, version } = await tasks.clone(taskId)
   const name = t('capacity.savedName', { name: taskName }).slice(0, 200)
-  const task = await tasks.update(id, { ...taskAtLevel(spec, by, level), name }).catch(async (error: unknown) => {
+  const edit = { id, version, spec: { ...taskAtLevel(spec, by, level), name } }
+  const task = await bridge.invoke('task.update', edit).catch(async (error: unknown) => {
     await tasks.remove(id)
     throw error
   })

@@ -36,12 +36,7 @@ const warnings = computed(() => (preview.value === null ? [] : earlyWarnings(pre
 watch(preview, (now) => emit('read', now))
 watch([() => props.id, () => environments.selected], () => (found.value = null))
 watch(
-  [
-    () => task.value?.id,
-    () => task.value?.file?.version ?? task.value?.revision,
-    () => environments.selected,
-    () => environments.list,
-  ],
+  [() => task.value?.id, () => task.value?.version, () => environments.selected, () => environments.list],
   ([id], _before, onCleanup) => {
     reads.outdate()
     const timer = id === undefined ? undefined : setTimeout(() => void read(id), READ_AFTER_MS)

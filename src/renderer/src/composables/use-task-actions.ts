@@ -5,6 +5,7 @@ import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import { taskCommand } from '../../../shared/task/commands/task-command.ts'
 import { toCurl } from '../../../shared/task/commands/to-curl.ts'
+import { useBin } from '../stores/bin.ts'
 import { useEnvironments } from '../stores/environments.ts'
 import { useHandOver } from '../stores/hand-over.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
@@ -14,9 +15,9 @@ import { useCopy, useSave } from './export-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { exportedTask, type TaskFormat } from './exported-task.ts'
 
-/** Actions of the task menu. Deleting needs no confirmation, because it can be undone. */
+/** Actions of the task menu. Deleting needs no confirmation, because the task goes to the bin. */
 export function useTaskActions() {
-  const [tasks, notices, router] = [useTasks(), useNotices(), useRouter()]
+  const [tasks, bin, notices, router] = [useTasks(), useBin(), useNotices(), useRouter()]
   const { t } = useText()
 
   async function clone(task: Task): Promise<void> {
@@ -27,29 +28,13 @@ export function useTaskActions() {
     }
   }
 
-  async function remove(removed: readonly Task[]): Promise<void> {
-    try {
-      await Promise.all(removed.map(({ id }) => tasks.remove(id)))
-      const [first] = removed
-      const text =
-        removed.length === 1 && first !== undefined
-          ? t('tasks.deleted', { name: first.spec.name })
-          : t('tasks.deletedSeveral', { n: removed.length })
-      notices.show(
-        { level: 'info', text, action: { label: t('shell.undo'), run: () => void restore(removed) } },
-        UNDO_MS,
-      )
-    } catch (error) {
-      notices.showError(error)
-    }
-  }
-
-  async function restore(removed: readonly Task[]): Promise<void> {
-    try {
-      await Promise.all(removed.map(({ id }) => tasks.restore(id)))
-    } catch (error) {
-      notices.showError(error)
-    }
+  async function remove(chosen: readonly Task[]): Promise<void> {
+    const ids = await bin.add(chosen.map(({ id }) => id))
+    const first = chosen.find(({ id }) => id === ids[0])
+    if (first === undefined) return
+    const text =
+      ids.length === 1 ? t('tasks.deleted', { name: first.spec.name }) : t('tasks.deletedSeveral', { n: ids.length })
+    notices.show({ level: 'info', text, action: { label: t('shell.undo'), run: () => void bin.restore(ids) } }, UNDO_MS)
   }
 
   return { clone, remove, ...useExports() }

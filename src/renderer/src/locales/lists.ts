@@ -305,6 +305,48 @@ export const listText = {
   },
 
   // The project folder.
+  'bin.title': { en: 'Bin', 'zh-CN': '回收站' },
+  'bin.link': { en: '1 task in the bin | {n} tasks in the bin', 'zh-CN': '回收站中有 {n} 个任务' },
+  'bin.about': {
+    en: 'Deleted tasks stay here for {days} days, with their secrets.',
+    'zh-CN': '已删除的任务连同其机密在此保留 {days} 天。',
+  },
+  'bin.isEmpty': {
+    en: 'The bin is empty. Deleted tasks stay here for {days} days.',
+    'zh-CN': '回收站是空的。已删除的任务在此保留 {days} 天。',
+  },
+  'bin.restore': { en: 'Restore', 'zh-CN': '恢复' },
+  'bin.restoreNamed': { en: 'Restore {name} from the bin', 'zh-CN': '从回收站恢复 {name}' },
+  'bin.empty': { en: 'Empty the bin…', 'zh-CN': '清空回收站…' },
+  'bin.question': {
+    en: 'Delete this task and its secrets for good? Its runs stay. | Delete these {n} tasks and their secrets for good? Their runs stay.',
+    'zh-CN': '永久删除这 {n} 个任务及其机密？运行记录会保留。',
+  },
+  'bin.forAll': { en: 'Everybody in the cluster shares this bin.', 'zh-CN': '集群中的所有人共用此回收站。' },
+  'bin.erase': { en: 'Delete for good', 'zh-CN': '永久删除' },
+
+  'folder.missing': {
+    en: 'The project folder {path} was moved, renamed or deleted.',
+    'zh-CN': '项目文件夹 {path} 已被移动、重命名或删除。',
+  },
+  'folder.openAgain': {
+    en: 'Move it back, or open it at its new place. Runs and secrets follow it.',
+    'zh-CN': '请将它移回原处，或在新位置打开它。运行和机密会随之保留。',
+  },
+  'folder.restart': {
+    en: 'Move it back, or restart the console with its new path. Runs and secrets follow it.',
+    'zh-CN': '请将它移回原处，或用新路径重启控制台。运行和机密会随之保留。',
+  },
+  'folder.ofOthers': {
+    en: 'This task of the cluster was not created here: | These {n} tasks of the cluster were not created here:',
+    'zh-CN': '集群中的这 {n} 个任务不是在这里创建的：',
+  },
+  'folder.fileCounts': {
+    en: 'After the move, the file counts. If someone edits the task in the cluster, your next run sets that edit aside as a copy.',
+    'zh-CN': '移动后以文件为准。如果有人在集群中修改该任务，你下次运行时，这些修改会被另存为副本。',
+  },
+  'folder.moveOwn': { en: 'Move only mine', 'zh-CN': '只移动我的任务' },
+  'folder.moveCount': { en: 'Move it | Move all {n}', 'zh-CN': '移动 {n} 个任务' },
   'folder.recent': { en: 'Recent folders', 'zh-CN': '最近的文件夹' },
   'folder.close': { en: 'Close folder', 'zh-CN': '关闭文件夹' },
   'folder.title': { en: 'Project folder', 'zh-CN': '项目文件夹' },

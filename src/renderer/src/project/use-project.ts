@@ -9,8 +9,17 @@ import type { Task } from '../../../shared/task/task.ts'
 export function useProjectActions() {
   const [bridge, notices, environments, handOver] = [useBridge(), useNotices(), useEnvironments(), useHandOver()]
 
-  /** A task that cannot be moved does not hold up the others. */
+  /** Asks first if other people have created some of them. */
   async function move(tasks: readonly Task[]): Promise<void> {
+    const { ofOthers: ids } = await bridge.invoke('project.planMove', { ids: tasks.map(({ id }) => id) })
+    const { own = [], ofOthers } = Object.groupBy(tasks, ({ id }) => (ids.includes(id) ? 'ofOthers' : 'own'))
+    if (ofOthers === undefined) await moveNow(own)
+    else handOver.asked = { own, ofOthers }
+  }
+
+  /** A task that cannot be moved does not hold up the others. */
+  async function moveNow(tasks: readonly Task[]): Promise<void> {
+    handOver.asked = null
     const moved: MovedTask[] = []
     for (const { id } of tasks)
       await bridge
@@ -23,7 +32,8 @@ export function useProjectActions() {
     open: (): void => void bridge.invoke('project.open', {}).catch(notices.showError),
     openRecent: (recent: string): void => void bridge.invoke('project.open', { recent }).catch(notices.showError),
     close: (): void => void bridge.invoke('project.close', {}).catch(notices.showError),
-    move,
+    move: (tasks: readonly Task[]): void => void move(tasks).catch(notices.showError),
+    moveNow,
     link: ({ from, to }: PossibleMove, isSame: boolean): void =>
       void bridge.invoke('project.link', { from, to, isSame }).catch(notices.showError),
   }

@@ -16,9 +16,7 @@ export function useTargetTask() {
     reads.outdate()
     if (id.value !== '') await reads.read(tasks.get(id.value), (task) => (read.value = task))
   }
-  watch([id, () => listed.value?.file?.version ?? listed.value?.updatedAt], () => load().catch(notices.showError), {
-    immediate: true,
-  })
+  watch([id, () => listed.value?.version], () => load().catch(notices.showError), { immediate: true })
 
   return { task: computed(() => (read.value?.id === id.value ? read.value : null)), load }
 }

@@ -5,6 +5,7 @@ import { useExamples } from '../composables/use-examples.ts'
 import { usePaste } from '../composables/use-paste.ts'
 import { useText } from '../locales/use-text.ts'
 import { useProjectActions } from '../project/use-project.ts'
+import { useBin } from '../stores/bin.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
@@ -35,6 +36,7 @@ export function useShellCommands(): void {
     'stop-all': () => bridge.invoke('run.stopAll', {}).catch(notices.showError),
     compare: chooseRuns,
     tasks: go('tasks'),
+    bin: () => router.push({ name: 'tasks' }).then(() => (useBin().isOpen = true)),
     nodes: go('nodes'),
     history: go('history'),
     capacity: go('capacity'),

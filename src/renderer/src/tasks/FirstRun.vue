@@ -13,6 +13,7 @@ import { useText } from '../locales/use-text.ts'
 import { useProjectActions } from '../project/use-project.ts'
 import { useSettings } from '../stores/settings.ts'
 import { useTasks } from '../stores/tasks.ts'
+import BinLink from './BinLink.vue'
 import FirstUrl from './FirstUrl.vue'
 
 /** The screen for the first start, with three ways to a first test. */
@@ -61,6 +62,7 @@ const more = (): MenuItem[] => [
         <ActionMenu opener="button" :label="t('first.examples')" :items="() => examples" />
         <ActionMenu opener="button" :label="t('first.more')" :items="more" />
       </footer>
+      <BinLink />
     </section>
     <section v-if="tasks.project.recent" :aria-label="t('folder.recent')" data-testid="recent-folders">
       <h2>{{ t('folder.recent') }}</h2>

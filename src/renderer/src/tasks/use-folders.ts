@@ -1,5 +1,6 @@
 import { computed, shallowRef } from 'vue'
 import type { Task } from '../../../shared/task/task.ts'
+import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { remember, rememberedNames } from '../stores/remembered.ts'
 import { useTasks } from '../stores/tasks.ts'
@@ -11,7 +12,7 @@ const closed = shallowRef<ReadonlySet<string>>(new Set(rememberedNames(KEY)))
 
 /** Lists the task folders, opens and closes them, and moves tasks between them. */
 export function useFolders() {
-  const [tasks, notices] = [useTasks(), useNotices()]
+  const [bridge, tasks, notices] = [useBridge(), useTasks(), useNotices()]
   const names = computed(() => folderNames(tasks.rows))
 
   function toggle(folder: string): void {
@@ -24,8 +25,8 @@ export function useFolders() {
   async function move(moved: readonly Pick<Task, 'id'>[], folder: string): Promise<void> {
     try {
       for (const { id } of moved) {
-        const { spec } = await tasks.get(id)
-        await tasks.update(id, { ...spec, tags: tagsIn(folder, spec) })
+        const { spec, version } = await tasks.get(id)
+        await bridge.invoke('task.update', { id, version, spec: { ...spec, tags: tagsIn(folder, spec) } })
       }
     } catch (error) {
       notices.showError(error)

@@ -63,7 +63,7 @@ export function useTaskMenu(): TaskMenu {
         items: RECORD_INTO.map(([label, as]) => ({ label: t(label), run: go(recordRoute({ as, task: id })) })),
       },
       { label: t('folders.moveTo'), focuses: true, run: move },
-      ...(canMove ? [{ label: t('folder.moveAll'), run: () => void project.move([task]) }] : []),
+      ...(canMove ? [{ label: t('folder.moveAll'), run: () => project.move([task]) }] : []),
       cloneOf(task),
       { label: t('tasks.export'), items: [handOver, ...exportsOf(task)] },
       { label: t('tasks.delete'), danger: true, run: () => void actions.remove([task]) },
