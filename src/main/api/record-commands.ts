@@ -29,12 +29,10 @@ export function recordCommands(
     change(existing())
     return existing().view
   }
-  const targetOf = async ({ into }: RecordingInput): Promise<TaskSpec | null> =>
-    into === undefined ? null : (await api()['task.get']({ id: into.id })).spec
-  const save = async (spec: TaskSpec, { into }: RecordingInput): Promise<Task> => {
-    if (into === undefined) return masked(await tasks.create(spec))
-    return api()['task.update']({ id: into.id, version: into.version, spec })
-  }
+  const targetOf = async ({ into }: RecordingInput): Promise<Task | null> =>
+    into === undefined ? null : api()['task.get']({ id: into.id })
+  const save = async (spec: TaskSpec, target: Task | null, version = target?.version): Promise<Task> =>
+    target === null ? masked(await tasks.create(spec)) : api()['task.update']({ id: target.id, version, spec })
   return {
     'record.start': async ({ url, insecure = false }) => {
       const target = readTargetUrl(url)
@@ -67,11 +65,12 @@ export function recordCommands(
     'record.accounts': async ({ text }) => edit((visit) => visit.setAccounts(text)),
     'record.preview': async (input) => {
       const [{ previewOfRecording }, stored] = await Promise.all([import('./recording-outcome.ts'), targetOf(input)])
-      return previewOfRecording(existing(), input, stored, await knownEnvironments?.())
+      return previewOfRecording(existing(), input, stored?.spec ?? null, await knownEnvironments?.())
     },
     'record.save': async (input) => {
       const [{ outcomeOfRecording }, stored] = await Promise.all([import('./recording-outcome.ts'), targetOf(input)])
-      const task = await save(outcomeOfRecording(existing(), input, stored, await knownEnvironments?.()).task, input)
+      const outcome = outcomeOfRecording(existing(), input, stored?.spec ?? null, await knownEnvironments?.())
+      const task = await save(outcome.task, stored, input.into?.version)
       await discard()
       return task
     },

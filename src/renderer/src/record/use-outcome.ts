@@ -41,8 +41,8 @@ export function useOutcome(result: () => RecordingResult) {
     const plan = hasPlan.value && { plan: planOfForm(form.value, result(), task.value?.spec ?? null) }
     if (recording.target.as === 'task') return { ...plan }
     if (task.value === null) return null
-    const { id, file } = task.value
-    return { ...plan, into: { id, ...(file && { version: file.version }), destination: destination() } }
+    const { id, version } = task.value
+    return { ...plan, into: { id, version, destination: destination() } }
   })
 
   return reactive({ ...place, ...usePreview(input, result), task, form, hasPlan, input, loadTask: load })
