@@ -53,7 +53,7 @@ export function createApi(parts: ApiParts): { api: Api; runner: Runner } {
     'proto.read': ({ files }) => parts.readProto(files),
     'demo.target': ({ forExamples = false }) => parts.demoTarget(forExamples),
   }
-  const all: Api = { ...commands, ...parts.projectCommands?.(commands, runner) }
+  const all = { ...commands, ...parts.projectCommands?.(commands, runner) }
   const guarded = Object.entries(all).map(([name, command]) => [name, withValidInput(name as CommandName, command)])
   return { api: Object.fromEntries(guarded) as Api, runner }
 }
