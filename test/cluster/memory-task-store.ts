@@ -6,9 +6,9 @@ import type { Task, TaskEvent, TaskSpec } from '../../src/shared/task/task.ts'
 import { transition } from '../../src/shared/task/running/transition.ts'
 import { storedTask, upgradeSavedTask } from '../../src/shared/upgrade/task.ts'
 import { endedRun } from '../../src/shared/results/views/run-view.ts'
+import { idleTask } from '../../src/shared/task/running/may-write.ts'
 import {
   existingTask,
-  idleTask,
   newTask,
   BIN_MS,
   unfinishedRun,

@@ -9,7 +9,7 @@ import type { Run } from '../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import type { SavedState } from '../../shared/changes/edition.ts'
-import { isLive } from '../../shared/task/running/transition.ts'
+import { idleTask, requireVersion } from '../../shared/task/running/may-write.ts'
 import type { SyncRecords } from './sync-records.ts'
 
 /**
@@ -177,24 +177,10 @@ export function updatedTask(
   return { ...task, spec, version: as, revision: task.revision + 1, updatedAt: now }
 }
 
-/** Throws AppError `conflict` if a version is given, and the task has another. */
-export function requireVersion(task: Task, version: string | undefined): void {
-  if (version !== undefined && version !== task.version)
-    throw new AppError('conflict', msg('task.changedMeanwhile', { name: task.spec.name }))
-}
-
 /** Throws AppError `not-found` for null. */
 export function existingTask(id: string, task: Task | null): Task {
   if (task === null) throw new AppError('not-found', msg('task.unknown', { id }))
   return task
-}
-
-/** Throws AppError `conflict` while the task runs. */
-export function idleTask(task: Task, what: 'changed' | 'deleted'): Task {
-  if (!isLive(task.status)) return task
-  throw new AppError('conflict', msg(`task.isRunning.${what}`, { name: task.spec.name }), {
-    hint: msg(task.status === 'pending-stop' ? 'task.waitForMaster' : 'task.stopFirst'),
-  })
 }
 
 export function unknownRun(id: string): AppError {

@@ -46,7 +46,7 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow, ResolvedConflict>, H
   'task.create'(input: { spec: unknown }): Promise<Task>
   /**
    * Replaces a task by `spec`, or by the `text` of a task file. Throws `conflict` while it runs, and if `version` is not
-   * the present one. Secrets that are still masked keep their values, or get those of the earlier version `secretsOf`.
+   * the present one. Secrets that are still masked keep their values, or get those that they had in the version `secretsOf`.
    */
   'task.update'(input: TaskEdit & { id: string; version?: string | undefined }): Promise<Task>
   /** Ends a conflict between an edit and the saved task. The side to `keep` becomes the task, and the other a copy. */

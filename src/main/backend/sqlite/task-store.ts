@@ -9,10 +9,10 @@ import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
 import { transition } from '../../../shared/task/running/transition.ts'
 import { thisProcess, type Owner } from '../owner.ts'
 import { readAllPoints } from '../run-points.ts'
+import { idleTask } from '../../../shared/task/running/may-write.ts'
 import {
   existingTask,
   filteredRuns,
-  idleTask,
   newTask,
   BIN_MS,
   unfinishedRun,

@@ -26,6 +26,7 @@ import { useStart } from '../composables/use-start.ts'
 import { useTaskActions } from '../composables/use-task-actions.ts'
 import { useText } from '../locales/use-text.ts'
 import { useTasks } from '../stores/tasks.ts'
+import BinLink from './BinLink.vue'
 import FirstRun from './FirstRun.vue'
 import FolderDialog from './FolderDialog.vue'
 import FolderRow from './FolderRow.vue'
@@ -225,6 +226,7 @@ useCommandItems(() => selectedItems.value)
         :title="t('folder.empty')"
         :text="t('folder.emptyText')"
       />
+      <BinLink />
     </div>
     <FolderDialog
       v-model:open="isMoving"

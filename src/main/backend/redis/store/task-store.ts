@@ -5,9 +5,9 @@ import type { Run } from '../../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../../shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../../shared/task/task.ts'
 import { transition } from '../../../../shared/task/running/transition.ts'
+import { idleTask } from '../../../../shared/task/running/may-write.ts'
 import {
   existingTask,
-  idleTask,
   newTask,
   BIN_MS,
   updatedTask,
