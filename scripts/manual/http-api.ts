@@ -32,7 +32,7 @@ export function httpApiPage(): string[] {
 function fieldsOf(input: z.ZodType): string {
   const { properties = {}, required = [] } = z.toJSONSchema(input, { io: 'input' }) as Schema
   return Object.keys(properties)
-    .map((name) => code(required.includes(name) || name === 'spec' ? name : `${name}?`))
+    .map((name) => code(required.includes(name) || (name === 'spec' && !('text' in properties)) ? name : `${name}?`))
     .join(', ')
 }
 

@@ -62,7 +62,7 @@ const LIST = {
   baseline: { en: 'Set or remove the baseline', 'zh-CN': '设为或取消基线', keys: ['mod+b'] },
 
   tasks: { en: 'Tasks', 'zh-CN': '任务', keys: ['mod+1'] },
-  bin: { en: 'Bin', 'zh-CN': '回收站', words: 'deleted tasks restore trash recycle 已删除 恢复' },
+  bin: { en: 'Bin', 'zh-CN': '回收站', words: 'deleted restore trash recycle 已删除 恢复' },
   nodes: { en: 'Nodes', 'zh-CN': '节点', keys: ['mod+2'] },
   history: { en: 'History', 'zh-CN': '历史', keys: ['mod+3'] },
   capacity: { en: 'Find capacity', 'zh-CN': '查找容量', words: 'limit maximum 极限', keys: ['mod+4'] },

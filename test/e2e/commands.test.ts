@@ -116,7 +116,7 @@ test('the palette has the menu of the selected row once, and the buttons of Sett
   await page.getByTestId('task-row').getByRole('checkbox').click()
   expect(await listed(page, 'capacity', 'Find capacity')).toEqual(['Find capacity'])
   expect(await listed(page, 'move to', 'Move to group…')).toEqual(['Move to group…'])
-  expect(await listed(page, 'delete', 'Delete')).toEqual(['Delete'])
+  expect(await listed(page, 'delete', 'Delete')).toEqual(['Delete', 'Bin'])
   await search(page, 'open', /^Open$/)
   await page.getByTestId('try-button').waitFor()
   expect(await listed(page, 'stop', 'Stop all runs')).not.toContain('Stop')
