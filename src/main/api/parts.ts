@@ -120,6 +120,8 @@ export interface ApiParts {
   barsOwnCode?: boolean
   /** Notes that a new task has the code of `original`, so that a conflict does not make foreign code this machine's own. */
   markCopy?: ((id: string, original: Task) => Promise<void>) | undefined
+  /** Whether a task was created by another machine, or is not known here. */
+  isOfOthers?: ((id: string) => Promise<boolean>) | undefined
   /** Whether starting a task certainly executes its code on this machine. */
   executesCode?: (task: PreparedTask) => boolean
   /** Whether this process gathers the request log of the runs that it starts. */

@@ -38,7 +38,7 @@ import { hasScenarios, namedScenarios, scenarioNamed } from '../../shared/task/p
 const RECENT_RUNS = 8
 
 type TaskCommand = Extract<keyof Api, `task.${string}`>
-type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId' | 'barsCode' | 'markCopy'> &
+type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId' | 'barsCode' | 'markCopy' | 'isOfOthers'> &
   Partial<Pick<ApiParts, 'knownEnvironments'>> & { live: Pick<ApiParts['live'], 'view'> }
 
 /**
@@ -93,7 +93,7 @@ export function taskCommands(parts: Parts, stops: Stops, runner: TaskRunner): Pi
 }
 
 function editCommands(
-  { tasks, markCopy, knownEnvironments }: Parts,
+  { tasks, markCopy, isOfOthers, knownEnvironments }: Parts,
   secrets: EarlierSecrets,
 ): Pick<Api, `task.${'get' | 'create' | 'update' | 'resolve'}`> {
   const noted = (task: Task): Task => (secrets.note(task), task)
@@ -106,9 +106,11 @@ function editCommands(
     secrets.noteEdit(saved.id, saved.version, spec)
     return masked(task)
   }
-  const keepCopy = async (spec: TaskSpec, original: Task | null): Promise<Task> => {
+  const keepCopy = async (id: string, spec: TaskSpec, original: Task | null): Promise<Task> => {
     const copy = noted(await createConflictCopy(tasks, spec))
     if (original !== null) await markCopy?.(copy.id, original)
+    // The edit can still have the code of a colleague who has since removed it, or the whole task.
+    if (await isOfOthers?.(id)) await markCopy?.(copy.id, { ...copy, id })
     return copy
   }
   return {
@@ -124,7 +126,7 @@ function editCommands(
       const saved = await existing(tasks, id).then(noted, nullIf('not-found'))
       const spec = await specOf(id, edit, saved)
       const isReplaced = keep === 'edit' && saved !== null
-      const copy = await keepCopy(isReplaced ? idleTask(saved, 'changed').spec : spec, saved)
+      const copy = await keepCopy(id, isReplaced ? idleTask(saved, 'changed').spec : spec, saved)
       const task = isReplaced ? await replace(saved, spec, saved.version) : masked(saved ?? copy)
       return { task, copies: [copy.spec.name], copyId: copy.id }
     },

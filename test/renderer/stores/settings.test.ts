@@ -33,6 +33,13 @@ test('a value that was refused is not shown as the setting, and does not stop th
     expect(settings).toMatchObject({ theme: 'light', limits: { maxDurationMs: 60_000 } })
 })
 
+test('a change is saved while a typed text is still in its field', async () => {
+  const store = await openTab()
+  store.type('limits.maxRate', '7')
+  await store.change({ limits: { maxRate: 7 } })
+  expect((await stored()).limits.maxRate).toBe(7)
+})
+
 test('allowing hosts keeps the changes of another window', async () => {
   const store = await openTab()
   await store.setHostAllowed('removed.example', true)

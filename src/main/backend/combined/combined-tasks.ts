@@ -59,13 +59,12 @@ export class CombinedTasks {
       const own = await local.task(id)
       if (own !== null && !(await this.#isShared(idleTask(own, 'changed')))) return local.update(id, spec, versions)
       const former = own ?? (await cluster.task(id))
-      const hadNoCode = former !== null && !needsScriptRights(former.spec)
       const wasOwn = own === null && former !== null && !(await hasForeignCode(local, former))
       const over = await this.#versionInCluster(own, versions.over)
       const shared = await cluster.update(id, spec, { ...versions, over })
       // Without a copy here, a record may be left from an earlier version, and says nothing about this code.
       if (own === null) await keepTask(this.#sides, shared, 'other', wasOwn)
-      else await keepTask(this.#sides, shared, 'alone', hadNoCode || undefined)
+      else await keepTask(this.#sides, shared, 'alone')
       return this.#shown((await local.task(id)) ?? shared, shared)
     })
   }

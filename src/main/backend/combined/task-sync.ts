@@ -96,7 +96,8 @@ export async function keepTask(
     records.set(id, {
       origin: record?.origin ?? origin,
       specHash,
-      onlyOwnCode: onlyOwnCode ?? (record === null ? origin !== 'other' : record.onlyOwnCode === true),
+      onlyOwnCode:
+        onlyOwnCode ?? (record === null ? origin !== 'other' || !needsScriptRights(spec) : record.onlyOwnCode === true),
       localRevision,
       clusterRevision: shared.revision,
       runId,

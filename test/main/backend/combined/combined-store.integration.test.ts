@@ -123,6 +123,16 @@ describe('tasks', () => {
       expect(await isOwn(store, id)).toBe(false)
     })
 
+    test('of a colleague do not become own if their code is removed and brought back', async () => {
+      const { store } = await join()
+      const { id } = await store.create(specOf({ name: 'mine' }))
+      await cluster.update(id, coded('theirs'))
+      expect(await isOwn(store, id)).toBe(false)
+      await store.update(id, specOf({ name: 'mine' }))
+      await store.update(id, coded('theirs'))
+      expect(await isOwn(store, id)).toBe(false)
+    })
+
     test('of a colleague do not become own by an edit', async () => {
       const { store } = await join()
       const [theirs, changed] = [await cluster.create(coded('theirs')), await store.create(specOf({ name: 'mine' }))]

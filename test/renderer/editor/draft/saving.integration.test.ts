@@ -9,7 +9,9 @@ import { BRIDGE } from '../../../../src/renderer/src/stores/bridge.ts'
 import { hasDraft } from '../../../../src/renderer/src/stores/draft-key.ts'
 import { useTasks } from '../../../../src/renderer/src/stores/tasks.ts'
 import { dispatch } from '../../../../src/shared/contract/rpc.ts'
+import { renamedMask } from '../../../../src/shared/task/masking.ts'
 import { samplesOf } from '../../../released/samples.ts'
+import { serve } from '../../../support/answering-server.ts'
 import { stubStorage } from '../../../support/browser-storage.ts'
 import { openProject } from '../../../support/project-folder.ts'
 
@@ -62,6 +64,21 @@ async function setUp(kind = 'file') {
   const change = async (fields) => api['task.update']({ id, spec: { ...(await saved()), ...fields } })
   return { ...project, id, storage, network, openTab, saved, change }
 }
+
+test('a renamed secret keeps its value when its old name is used again', async () => {
+  const { openTab, change, api, id } = await setUp('stored')
+  const { url, seen } = await serve()
+  await change({ env: { TOKEN: 'first-value' }, request: { url } })
+  const { draft, save } = await openTab()
+  Object.assign(draft.form.env[0], { name: 'OLD', value: renamedMask('TOKEN') })
+  await nextTick().then(save)
+  draft.form.env.push({ name: 'TOKEN', value: 'second-value' })
+  await nextTick().then(save)
+  draft.request.url = `${url}{{env.OLD}}/{{env.TOKEN}}`
+  await nextTick().then(save)
+  await api['task.tryOnce']({ id, spec: (await api['task.get']({ id })).spec })
+  expect(seen.map(({ path }) => path)).toEqual(['/first-value/second-value'])
+})
 
 describe.each(['stored', 'file'])('a %s task', (kind) => {
   test('keeps the header of another tab when an incomplete edit is completed', async () => {

@@ -47,6 +47,13 @@ test('a single request keeps the settings that a command does not have', async (
   })
 })
 
+test('a command for another server does not get the login of the request that it replaces', async () => {
+  const headers = { a: 'b', cookie: 'sid=1' }
+  const { form, saved } = editedTree({ load, ...shared, headers, request: { url: 'http://h/old' } })
+  importInto(form, await read('curl http://other/new'), false)
+  expect([saved().auth, saved().headers]).toEqual([undefined, { a: 'b' }])
+})
+
 test('a file is a task of its own if it would replace steps or values', async () => {
   const file = {
     format: 'har' as const,

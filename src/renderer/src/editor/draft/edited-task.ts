@@ -1,3 +1,4 @@
+import { MASK } from '../../../../shared/task/masking.ts'
 import { shallowRef } from 'vue'
 import type { Input, TaskEdit } from '../../../../shared/contract/contract.ts'
 import { parseWrittenTask } from '../../../../shared/environments/written-task.ts'
@@ -137,7 +138,8 @@ export class EditedTask {
     const amend = (value: TaskValue): TaskValue => ({
       ...value,
       wording: value.wording ?? task.file?.text ?? null,
-      masksOf: value === sent ? task.version : value.masksOf,
+      // The saved version has each secret under its new name.
+      ...(value === sent && { masksOf: task.version, env: value.env.map(withPlainMask) }),
     })
     return { ...this.#stored(task), amend, written: { ...amend(sent), typed: null } }
   }
@@ -226,4 +228,8 @@ export function nullIfLost(error: unknown): null {
 function nullIfRefused(error: unknown): null {
   if (asAppError(error).code !== 'bad-input') throw error
   return null
+}
+
+function withPlainMask<Row extends { value: string }>(row: Row): Row {
+  return row.value.startsWith(`${MASK}(`) ? { ...row, value: MASK } : row
 }

@@ -1,4 +1,6 @@
 import { MASK } from '../../../../shared/task/masking.ts'
+import { isSecretHeader } from '../../../../shared/task/secret-names.ts'
+import { serverOf } from '../../../../shared/task/secrets/mask-monitors.ts'
 import { ownMetricsOf } from '../../../../shared/task/thresholds/own-metrics.ts'
 import type { Protocol } from '../../../../shared/task/protocol.ts'
 import { defaultTaskSpec } from '../../../../shared/task/schema/task-schema.ts'
@@ -165,9 +167,13 @@ export function importInto(form: TaskForm, pasted: Pasted, isNew: boolean, scena
   makeStepsForCode(form)
 }
 
-/** The settings that the import does not have stay as they are. */
+/** The settings that the import does not have stay as they are, but a login does not go to another server. */
 function replaceRequests(form: TaskForm, scenario: ScenarioForm | undefined, imported: TaskForm): void {
   const [workload, { auth, transport, headers }] = [scenario ?? form, imported]
+  const vars = Object.fromEntries(form.vars.map(({ name, value }) => [name, value]))
+  const [before, after] = [workload, imported].map(({ steps }) => serverOf(steps[0]?.request.url ?? '', { vars }))
+  if (before !== '' && before !== after)
+    Object.assign(workload, { auth, headers: workload.headers.filter(({ name }) => !isSecretHeader(name)) })
   Object.assign(workload, requestsOf(imported), auth.type !== 'none' && { auth })
   const names = new Set(headers.map(({ name }) => name.toLowerCase()))
   workload.headers = [...workload.headers.filter(({ name }) => !names.has(name.toLowerCase())), ...headers]

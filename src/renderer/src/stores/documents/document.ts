@@ -218,7 +218,7 @@ export class EditedDocument<Value> {
       this.#error.value = null
       this.#lacksSecrets.value = false
       this.#keepDraft()
-      return written !== undefined && (version !== began || this.value !== sent)
+      return written !== undefined && (version !== began || !isEqual(this.value, sent))
     } catch (thrown) {
       const error = asAppError(thrown)
       const isOutdated = ['conflict', 'not-found'].includes(error.code) && (await this.#read().catch(() => false))
