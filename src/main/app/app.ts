@@ -310,7 +310,9 @@ async function followOtherProcesses({ hub, backend, limits, settings }: Context)
     'settings:changed': settings,
     'environment:changed': () => backend.local.setting(ENVIRONMENTS_SETTING),
   }
-  return new OtherProcesses({ store: backend.local, hub, subjects, onChange: () => limits.refresh() })
+  const others = new OtherProcesses({ store: backend.local, hub, subjects, onChange: () => limits.refresh() })
+  await others.started
+  return others
 }
 
 export type { AppOptions, Cipher, NodeNotice, TaskStore }

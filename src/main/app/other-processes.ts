@@ -29,6 +29,8 @@ interface OtherProcessesParts {
  * events for their tasks, runs, settings and environments, and closes the runs of a process that was killed.
  */
 export class OtherProcesses {
+  /** Resolves after the first read. Only changes after that are announced. */
+  readonly started: Promise<void>
   readonly #parts: OtherProcessesParts
   readonly #timer: NodeJS.Timeout
   /** The time of the last point that was emitted, by run. */
@@ -44,9 +46,9 @@ export class OtherProcesses {
     // Another process may take back a change of this one, which then looks like no change.
     this.#stops = SETTING_EVENTS.map((event) => parts.hub.on(event, () => this.#announced.set(event, '')))
     // If a read fails, the next one tries again.
-    const read = (): void => void this.#read().catch(() => undefined)
-    this.#timer = setInterval(read, READ_EVERY_MS).unref()
-    read()
+    const read = (): Promise<void> => this.#read().catch(() => undefined)
+    this.#timer = setInterval(() => void read(), READ_EVERY_MS).unref()
+    this.started = read()
   }
 
   /** Null unless another process is executing this run. */

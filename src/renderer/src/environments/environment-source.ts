@@ -86,7 +86,7 @@ export class EnvironmentSource implements DocumentSource<EnvironmentFields> {
   write = async (form: EnvironmentFields, base: Base<EnvironmentFields>): Promise<Saved<EnvironmentFields>> => {
     const stored = await this.#save(withRenamedUses(form, base.value), base.version)
     // What was typed meanwhile stays.
-    return { ...stored, written: stored.value, amend: (now) => mergeValues(form, now, stored.value) ?? now }
+    return { ...stored, amend: (now) => mergeValues(form, now, stored.value) ?? now }
   }
 
   /** The copy is another environment, which has the values of its secrets. */
