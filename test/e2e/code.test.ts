@@ -60,7 +60,8 @@ test('a task can be edited as YAML, and importing its file again offers to updat
   // The invalid text stays with the task when that gets its id.
   await creating.executed
   await creating.release()
-  await saved()
+  await page.waitForURL(/tasks\/(?!new)/, TIMEOUT)
+  await page.getByRole('status').getByText('not saved').waitFor(TIMEOUT)
   await page.getByTestId('run-button').click()
   await page.getByTestId('text-problems').getByRole('button', { name: 'Line 4' }).waitFor(TIMEOUT)
   expect(await violations(page)).toEqual([])
