@@ -104,7 +104,10 @@ test('every tab of the editor meets WCAG 2.2 AA for all protocols in both themes
     await expectTabAccessible(page, tab)
   for (const protocol of ['WebSocket', 'TCP', 'gRPC']) {
     await page.keyboard.press('ControlOrMeta+1')
+    await page.getByTestId('import').waitFor()
     await page.evaluate(() => localStorage.clear())
+    await page.reload()
+    await page.getByTestId('import').waitFor()
     await page.keyboard.press('ControlOrMeta+n')
     await page.getByTestId('protocol-select').click()
     await page.getByRole('option', { name: protocol, exact: true }).click()

@@ -60,7 +60,10 @@ const field = (path: string) => page.locator(`[data-path="${path}"]`)
 /** Opens an empty task, without the draft of an earlier test. */
 async function newTask(): Promise<void> {
   await page.keyboard.press('ControlOrMeta+1')
+  await page.getByTestId('import').waitFor(TIMEOUT)
   await page.evaluate(() => localStorage.clear())
+  await page.reload()
+  await page.getByTestId('import').waitFor(TIMEOUT)
   await page.keyboard.press('ControlOrMeta+n')
   await page.getByTestId('protocol-select').waitFor(TIMEOUT)
   await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe('')
