@@ -125,6 +125,7 @@ describe('console of a cluster', () => {
     await cluster.worker('hand', { dataDir: dataOfHand })
     await until('hand to be back', async () => (await cluster.nodes()).some(({ boot }) => !boots.includes(boot)))
     await page.getByTestId('verdict').getByText('No node could take the load within 15 s.').waitFor()
+    expect(await page.getByTestId('verdict').innerText()).toMatch(/Drained: .*hand.*\. Resume a node/)
     expect(await banners()).toContainEqual(expect.stringContaining('The run waits for a node. Drained: desk, chief'))
     expect(await cluster.nodes()).toMatchObject([{ drained: true }, { drained: true }, { drained: true }])
   })

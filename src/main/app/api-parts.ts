@@ -81,7 +81,6 @@ export function apiParts(
     startProblems,
     gathersLog: options.requestLog !== undefined && backend.logs !== null,
     startAfterSetup: (...args) => stages.startAfterSetup(...args),
-    barsOwnCode: barsOwnCode({ options, backend }),
     executesCode: ({ spec, onThisMachine }) => mode === 'local' || onThisMachine === true || stages.executesCode(spec),
     publishNotes: (run) => hub.emit('run:noted', run),
     publishCapacity: (view) => hub.emit('capacity:changed', view),
@@ -135,7 +134,14 @@ function environmentParts({
   tasks,
 }: Pick<Context, 'options' | 'hub' | 'backend' | 'secrets' | 'tasks'>): Pick<
   ApiParts,
-  'environmentStore' | 'knownEnvironments' | 'barsCode' | 'markCopy' | 'prepare' | 'projectCommands' | 'handOver'
+  | 'environmentStore'
+  | 'knownEnvironments'
+  | 'barsCode'
+  | 'barsOwnCode'
+  | 'markCopy'
+  | 'prepare'
+  | 'projectCommands'
+  | 'handOver'
 > {
   const environmentStore = new Environments({
     settings: backend.local,
@@ -151,6 +157,7 @@ function environmentParts({
     hasForeignCode(backend.local, task)
   const origins = {
     barsCode,
+    barsOwnCode: barsOwnCode({ options, backend }),
     markCopy: (id: string, original: Task) => markCopy(backend.local, id, original),
     isOfOthers: (id: string) => isOfOthers(backend.local, id),
   }

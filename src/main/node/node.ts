@@ -99,17 +99,8 @@ export const NO_LIMITS: NodeLimits = { maxRate: null, maxDurationMs: null, maxIn
  * for an unknown driver, and `bad-input` for timings that do not fit together.
  */
 export function startNode(options: NodeOptions): RunningNode {
-  const {
-    cluster,
-    tasks,
-    engine,
-    vitals,
-    identity,
-    drivers = {},
-    threads = 0,
-    admit = async () => undefined,
-    limits = NO_LIMITS,
-  } = options
+  const { cluster, tasks, engine, vitals, identity } = options
+  const { drivers = {}, threads = 0, admit = async () => undefined, limits = NO_LIMITS } = options
   const kit = drivers.kit ?? stressDrivers()
   const common = commonOf(options)
   const { timings } = common

@@ -77,9 +77,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   const nodeId = await idOf(parts, boot)
   if (backend.mode === 'redis' && options.stays !== true)
     await (await import('./last-command.ts')).announceCommand(backend.tasks, nodeId.id, boot)
-  // Only node lists and clusters follow these figures. The engine measures those of a result.
-  const isListed = options.stays === true || backend.mode !== 'local'
-  const vitals = isListed ? createVitals(options.stays === true ? {} : { detailAfterMs: Infinity }) : firstVitals()
+  const vitals = vitalsOf(options, backend)
   const name = config?.name ?? hostname()
   // Without a cluster, no other node could lead if this one had priority 0.
   const priority = (backend.mode === 'local' ? null : config?.priority) ?? options.priority ?? PRIORITY
@@ -125,6 +123,12 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
     nodeId.release()
   }
   return { id: nodeId.id, close, suspend: () => node.suspend(), resume: () => node.resume() }
+}
+
+/** Only node lists and clusters follow these figures. The engine measures those of a result. */
+function vitalsOf({ stays }: OwnNodeOptions, { mode }: Backend): ReturnType<typeof createVitals> {
+  if (stays === true) return createVitals({})
+  return mode === 'local' ? firstVitals() : createVitals({ detailAfterMs: Infinity })
 }
 
 /** The engine logs to the file of this process, and for other processes that want a log of their run. */

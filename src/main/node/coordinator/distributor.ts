@@ -229,7 +229,7 @@ export class Distributor {
         (node) => isMeantFor(node, starterOf(task, runId)) && round.isDrained({ nodeId: node.id, boot: node.boot }),
       )
     const first = msg('run.noNodeInTime', { seconds: NO_NODE_MS / 1000 })
-    const second = drained.length === 0 ? msg('run.addWorker') : msg('node.namedDrained', { names: namesText(drained) })
+    const second = drained.length === 0 ? msg('run.addWorker') : msg('run.resumeFirst', { names: namesText(drained) })
     await this.#fail(task, msg('text.sentences', { first, second }))
     this.#waiting.delete(task.id)
   }

@@ -7,6 +7,7 @@ import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { refusedHost, useAllowHost } from './use-allow-host.ts'
 import type { Run } from '../../../shared/results/run.ts'
+import { useEnvironments } from '../stores/environments.ts'
 import { variantOf } from '../../../shared/task/load/load-variant.ts'
 import type { RunChoice } from '../../../shared/contract/contract.ts'
 import { wasKeptHere } from '../../../shared/results/views/run-placement.ts'
@@ -79,13 +80,24 @@ export function useStart() {
 }
 
 /**
+ * The environment in which a run is repeated; empty for none. A start that has ended before a master opened it has left
+ * no record of its own, so it takes the one that was chosen last.
+ */
+export function rerunEnvironment({ environment, preparation, headline }: Run): string {
+  return environment ?? (preparation === undefined && headline === null ? useEnvironments().selected : '')
+}
+
+/**
  * Returns the function that repeats a run, by default in its own environment; an empty name is none. A command can have run the file of a project with `--target`, which the file
  * does not remember. So if the load would now go elsewhere in the same environment, a notification asks first.
  */
 export function useRerun(): (run: Run, changes?: { environment?: string; onThisMachine?: true }) => Promise<void> {
   const [{ start }, tasks, notices, bridge] = [useStart(), useTasks(), useNotices(), useBridge()]
   const [{ t }, hasChanged] = [useText(), useHasChanged()]
-  return async (earlier, { environment: name = earlier.environment, onThisMachine = wasKeptHere(earlier) } = {}) => {
+  return async (
+    earlier,
+    { environment: name = rerunEnvironment(earlier), onThisMachine = wasKeptHere(earlier) } = {},
+  ) => {
     const { taskId: id, spec, servers: before = [], environment } = earlier
     const choice = {
       ...(name ? { environment: name } : {}),

@@ -79,11 +79,6 @@ export function taskState(status: TaskStatus, last: ListedRun | undefined): Stat
   return last === undefined ? { shape: '○', tone: 'plain', key: 'state.draft' } : runState(last)
 }
 
-/** Returns true if the start was requested, but no master has divided the load among nodes yet. */
-export function isUnopened({ run, nodes }: RunView): boolean {
-  return run.endedAt === null && run.status === 'starting' && nodes.length === 0
-}
-
 /** Returns true if a run failed before its first iteration, so that it has no figures. */
 export function failedToStart({ run, totals, elapsedMs }: RunView): boolean {
   return run.status === 'failed' && totals.started === 0 && elapsedMs === 0

@@ -11,7 +11,7 @@ import { useJustEnded } from '../composables/use-just-ended.ts'
 import { commandKeys, useCommands } from '../composables/use-commands.ts'
 import { canRestoreTask, useRestoreTask } from '../composables/use-restore-task.ts'
 import { useRunCommands } from '../composables/use-run-commands.ts'
-import { useRerun } from '../composables/use-start.ts'
+import { rerunEnvironment, useRerun } from '../composables/use-start.ts'
 import { useText } from '../locales/use-text.ts'
 import { useHandOver } from '../stores/hand-over.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
@@ -63,7 +63,7 @@ const when = computed(() => {
 })
 const sharing = ref(false)
 /** For *Rerun*: that of this run, whichever was chosen last on other screens. */
-const environment = ref(run.value.environment ?? '')
+const environment = ref(rerunEnvironment(run.value))
 
 async function rerun(): Promise<void> {
   if (!isTaskGone.value) await repeat(run.value, { environment: environment.value })

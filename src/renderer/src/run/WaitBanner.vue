@@ -14,7 +14,7 @@ const props = defineProps<{ run: Run }>()
 const [cluster, tasks] = [useCluster(), useTasks()]
 const { t, sentences } = useText()
 const waiting = computed(() => {
-  if (cluster.view?.mode !== 'redis') return null
+  if (cluster.nodes.length === 0) return null
   if (troubleOf(cluster.view) !== null) return { lead: t('wait.master'), rest: t('wait.masterCourse') }
   const starter = tasks.rows.find(({ task }) => task.id === props.run.taskId)?.task.starter
   const meant = cluster.nodes.filter(

@@ -27,3 +27,8 @@ export function stayedOut({ events }: Pick<RunView, 'events'>): RunEvent[] {
       !mentions(messages?.['reason'], 'node.joinsLater'),
   )
 }
+
+/** Whether the start was requested, but no master has divided the load among nodes yet. */
+export function isUnopened({ run, nodes }: RunView): boolean {
+  return run.status === 'starting' && nodes.length === 0
+}
