@@ -94,7 +94,7 @@ describe('the flow of a task', () => {
       [{ repeat: 2, does: ['login'] }],
       {
         'flow[0].does': 'repeat has no "does". Did you mean "do"?',
-        'flow[0].do': 'undefined is not a list of steps and blocks. Write a list, for example [browse].',
+        'flow[0].do': 'flow[0].do is missing. Write a list, for example [browse].',
       },
     ],
     [

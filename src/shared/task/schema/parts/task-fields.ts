@@ -83,7 +83,6 @@ export function readCount(min: number, max: number) {
 export function readDuration(minMs: number, maxMs = MAX_DURATION_MS) {
   return (value: unknown, refuse: Refuse): string | undefined => {
     const ms = typeof value === 'string' || typeof value === 'number' ? parseDuration(value) : null
-    if (value === undefined) return refuse(msg('field.missing', { name: 'duration' }), durationHint(''))
     if (ms === null) return refuse(msg('duration.invalid', { value: show(value) }), durationHint(value))
     if (ms < minMs) return refuse(msg('number.tooLow', { least: formatDuration(minMs) }), msg('duration.shortExample'))
     return ms > maxMs

@@ -44,11 +44,12 @@ export function toProblems(issue: z.core.$ZodIssue, keys: KnownKeys, document: T
 function wordsOf(issue: z.core.$ZodIssue, path: string, document: Text): { message: Text; hint: Text } {
   const name = path === '' ? document : path
   switch (issue.code) {
-    case 'custom':
-      return {
-        message: paramOf(issue, 'message') ?? msg('field.invalid', { name, value: show(issue.input) }),
-        hint: paramOf(issue, 'hint') ?? '',
-      }
+    case 'custom': {
+      const message = paramOf(issue, 'message') ?? msg('field.invalid', { name, value: show(issue.input) })
+      // The reader of a field quotes the value that it has got, even if there is none.
+      const isMissing = typeof message === 'object' && message.params['value'] === show(undefined)
+      return { message: isMissing ? msg('field.missing', { name }) : message, hint: paramOf(issue, 'hint') ?? '' }
+    }
     case 'invalid_value':
       return {
         message: msg('field.invalid', { name, value: show(issue.input) }),

@@ -151,3 +151,9 @@ describe('load settings', () => {
     expect(loadOf(written)).toHaveProperty([path], expect.stringContaining(words))
   })
 })
+
+it('says that a stage lacks its duration', () => {
+  expect(parseTaskSpec({ load: { stages: [{ target: 5 }] }, request: { url: 'http://h/' } })).toMatchObject({
+    problems: [{ message: 'load.stages[0].duration is missing.' }],
+  })
+})
