@@ -17,8 +17,8 @@ async function openConsole() {
 test('a pasted command fills its step, and renamed values keep their uses and their secret', async () => {
   const [{ seen, url }, page] = await Promise.all([serve(), openConsole()])
   const steps = [
-    { name: 'look', request: { url: `${url}/{{vars.a}}/{{vars.b}}/{{env.KEY}}` } },
-    { name: 'buy', request: { url: `${url}/old` } },
+    { name: 'look', request: { url: `${url}{{vars.a}}/{{vars.b}}/{{env.KEY}}` } },
+    { name: 'buy', request: { url: `${url}old` } },
   ]
   const spec = { load: { users: 1, iterations: 1 }, vars: { a: '1', b: '2' }, env: { KEY: 'k-123' }, steps }
   const { id } = await command(page, 'task.create', { spec })
@@ -26,9 +26,9 @@ test('a pasted command fills its step, and renamed values keep their uses and th
   await page.getByTestId('task-row').click(TIMEOUT)
   await page.getByRole('treeitem', { name: 'buy' }).click(TIMEOUT)
   await page.getByTestId('url-input').focus()
-  await paste(page, `curl -k '${url}/new/{{vars.b}}'`)
+  await paste(page, `curl -k '${url}new/{{vars.b}}'`)
   await page.getByText('would apply to all steps: insecure').waitFor(TIMEOUT)
-  expect(await page.getByTestId('url-input').inputValue()).toBe(`${url}/new/{{vars.b}}`)
+  expect(await page.getByTestId('url-input').inputValue()).toBe(`${url}new/{{vars.b}}`)
 
   await openTab(page, 'variables')
   const name = page.getByLabel('Name 2', { exact: true }).first()
@@ -37,7 +37,7 @@ test('a pasted command fills its step, and renamed values keep their uses and th
   await name.pressSequentially('ge')
   for (const secret of ['KEYS', 'TOKEN']) {
     await page.getByLabel('Name of secret 1').fill(secret)
-    const saved = `${url}/{{vars.a}}/{{vars.age}}/{{env.${secret}}}`
+    const saved = `${url}{{vars.a}}/{{vars.age}}/{{env.${secret}}}`
     await expect.poll(async () => (await stored()).request.url, TIMEOUT).toBe(saved)
   }
   await page.reload()
