@@ -9,9 +9,9 @@ import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FieldFrame from '../../components/FieldFrame.vue'
 import IconButton from '../../components/IconButton.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
-import SwitchField from '../../components/SwitchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
+import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
 import { canDecode, canReread, reread, rewrite } from './attached-files.ts'
@@ -95,12 +95,20 @@ const firstRow = computed<'names' | 'values'>({
     ),
 })
 
-/** Rows that are stored in the task have no switch, so it stays only while their file can be read again. */
+/** Stored rows are already trimmed or not, so the choice lasts only while their file can be read again. */
 const canTrim = computed(() => isCsv.value && (props.row.content === null || canReread(props.row)))
-function trim(isOn: boolean): void {
-  if (props.row.content !== null) readAgain({ trim: isOn })
-  if (problem.value === '') props.row.trim = isOn
-}
+const TRIMS = { auto: undefined, on: true, off: false }
+const trims = computed(() =>
+  (['auto', 'on', 'off'] as const).map((value) => ({ value, label: t(`data.trim.${value}`) })),
+)
+const trim = computed<keyof typeof TRIMS>({
+  get: () => trims.value.find(({ value }) => TRIMS[value] === props.row.trim)!.value,
+  set(chosen) {
+    if (props.row.content !== null) readAgain({ trim: TRIMS[chosen] })
+    if (problem.value === '') props.row.trim = TRIMS[chosen]
+  },
+})
+
 function nameColumns(event: Event): void {
   readAgain({ columns: (event.target as HTMLInputElement).value.split(',').map((column) => column.trim()) })
 }
@@ -188,6 +196,7 @@ const BRACES = '{{'
           data-testid="data-first-row"
         />
       </LabelledControl>
+      <SelectField v-if="canTrim" v-model="trim" :options="trims" :label="t('data.trim')" />
       <FieldFrame v-if="row.isHeadless" class="names" :label="t('data.columns')">
         <input
           class="mono"
@@ -200,9 +209,7 @@ const BRACES = '{{'
         />
       </FieldFrame>
     </div>
-    <RowUse :row="row" @click="touch(path)">
-      <SwitchField v-if="canTrim" :model-value="row.trim === true" :label="t('data.trim')" @update:model-value="trim" />
-    </RowUse>
+    <RowUse :row="row" @click="touch(path)" />
     <p class="dim">
       {{ t(`data.note.${row.mode}`)
       }}<template v-if="row.content === null && !hasEncoding && !row.waiting">

@@ -23,7 +23,6 @@ const isMasked = computed(() => props.row.content?.includes(MASK) === true)
     <SwitchField v-model="isPerUser" :label="t('accounts.title')" />
     <SwitchField v-if="isPerUser" v-model="reuses" :label="t('accounts.reuse')" />
     <SwitchField v-if="row.format === 'csv'" v-model="casts" :label="t('data.cast')" />
-    <slot />
     <div v-if="row.columns.length > 0" class="secret" role="group" :aria-label="t('data.secret')">
       <span class="dim">{{ t('data.secret') }}</span>
       <label v-for="column in row.columns" :key="column"

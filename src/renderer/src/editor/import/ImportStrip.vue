@@ -30,7 +30,13 @@ const format = computed(() => {
   const { format: known, whole } = props.imported
   return sentenceText({ key: `imports.format.${known ?? (whole === true ? 'task' : 'curl')}`, params: {} })
 })
-const taken = computed(() => props.imported.taken.map(sentenceText).join(language.value === 'en' ? ', ' : '、'))
+const SETTING = /\.(?:insecure|proxy|follow|http\d|timeout|resolve|connect-to)$/
+const taken = computed(() =>
+  props.imported.taken
+    .filter(({ key }) => props.lostSettings.length === 0 || !SETTING.test(key))
+    .map(sentenceText)
+    .join(language.value === 'en' ? ', ' : '、'),
+)
 const differs = computed(() => props.notes.differs || props.lostSettings.length > 0)
 const hasNotes = computed(() => props.notes.shown.length > 0)
 const environments = computed(() => namesOfEnvironments(props.imported))

@@ -79,6 +79,7 @@ function add(): void {
         :model-value="row.name"
         hide-label
         mono
+        :bare="row.source !== 'status'"
         :path="`${pathOf(row.name)}.name`"
         :label="t('vars.name')"
         :placeholder="t('vars.name')"
