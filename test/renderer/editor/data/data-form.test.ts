@@ -152,3 +152,11 @@ test('does not read the file that was attached to another task under the same na
   const other = rowOf('people.csv', 'name\nBo\n')
   expect([reread(other, { delimiter: ';' }), other.content]).toEqual([null, 'name\nBo\n'])
 })
+
+test('a file whose spaces may be part of its values waits until the user has chosen', async () => {
+  const rows: Parameters<typeof attachFiles>[0] = []
+  await attachFiles(rows, [new File(['id,name\n1, Ada\n'], 'users.csv')], { t: String, messageText: String })
+  expect(rows[0]!.waiting).toBeDefined()
+  expect(reread(rows[0]!, { trim: true })).toBeNull()
+  expect(rows[0]).toMatchObject({ waiting: undefined, content: 'id,name\n1,Ada\n' })
+})

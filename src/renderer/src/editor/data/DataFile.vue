@@ -104,7 +104,7 @@ const trims = computed(() =>
 const trim = computed<keyof typeof TRIMS>({
   get: () => trims.value.find(({ value }) => TRIMS[value] === props.row.trim)!.value,
   set(chosen) {
-    if (props.row.content !== null) readAgain({ trim: TRIMS[chosen] })
+    if (props.row.content !== null || props.row.waiting) readAgain({ trim: TRIMS[chosen] })
     if (problem.value === '') props.row.trim = TRIMS[chosen]
   },
 })

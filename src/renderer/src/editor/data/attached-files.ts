@@ -61,7 +61,7 @@ async function attachFile(
   const former = missing ?? rows.find((row) => row.file === file.name)
   const chosen = missing === undefined ? {} : settingsOf(missing)
   const read = readFileRow(file.name, bytes, taken, chosen)
-  if (!read.ok && !isEncodingProblem(read.problem)) return messageText(read.problem)
+  if (!read.ok && !needsChoice(read.problem)) return messageText(read.problem)
   const waiting = read.ok ? undefined : { problem: read.problem, base64: bytes.toBase64() }
   const row = read.ok ? read.row : { ...unreadRow(file.name, bytes, taken), waiting }
   const others = rows.filter((one) => one !== former)
@@ -73,6 +73,11 @@ async function attachFile(
   else if (read.ok || missing === undefined) Object.assign(former, row, usageOf(former))
   else Object.assign(former, { file: file.name, rows: 0, bytes: bytes.length, hash: null, waiting })
   return null
+}
+
+/** Whether a file can be read once the user has chosen its encoding, or what its spaces mean. */
+function needsChoice(problem: Problem): boolean {
+  return isEncodingProblem(problem) || problem.messages?.message?.key === 'data.spaces'
 }
 
 /** Gives the rows of an import the files that came with it and need an encoding. */
@@ -126,7 +131,7 @@ export function rewrite(row: DataRow, text: string): Problem | null {
 
 /** Reads the file again with other options. If that fails, returns the problem and leaves `row` unchanged. */
 export function reread(row: DataRow, changed: Chosen): Problem | null {
-  const file = canReread(row) || changed.encoding !== undefined ? attachedTo(row) : undefined
+  const file = canReread(row) || row.waiting || changed.encoding !== undefined ? attachedTo(row) : undefined
   const bytes = file?.bytes ?? new TextEncoder().encode(row.content ?? '')
   const chosen = { ...(file?.chosen ?? layoutOf(row)), ...changed }
   const read = readFileRow(row.file, bytes, [], chosen)
