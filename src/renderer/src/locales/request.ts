@@ -268,6 +268,7 @@ export const requestText = {
     'zh-CN': '该文件尚未读取。请在下方添加，以查看各行。',
   },
   'data.trim': { en: 'Spaces around values', 'zh-CN': '值两侧的空格' },
+  'data.pickTrim': { en: 'Choose above what to do with the spaces.', 'zh-CN': '请在上方选择如何处理这些空格。' },
   'data.trim.auto': { en: 'as in the header', 'zh-CN': '按表头判断' },
   'data.trim.on': { en: 'remove', 'zh-CN': '去除' },
   'data.trim.off': { en: 'keep', 'zh-CN': '保留' },

@@ -117,6 +117,7 @@ function readAgain(chosen: Chosen): void {
   problem.value = refused === null ? '' : explained(refused)
 }
 function explained(found: Problem): string {
+  if (found.messages?.message?.key === 'data.spaces') return `${fieldText(found, 'message')} ${t('data.pickTrim')}`
   return isEncodingProblem(found) ? `${fieldText(found, 'message')} ${t('data.pickEncoding')}` : messageText(found)
 }
 async function chooseEncoding(encoding: Encoding): Promise<void> {
