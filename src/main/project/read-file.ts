@@ -196,7 +196,8 @@ function requireFiles(root: string, { path, uses, written }: Source): void {
 
 /** A secret without a value is empty, so that the task opens and the user can enter it. */
 function parsed({ parse, variables }: Parsing, { path, script }: Source, task: Fields, secrets: TaskSecrets): TaskSpec {
-  const named = usedEnvNames(task).map((name): [string, string] => [name, environmentValue(name, variables) ?? ''])
+  const names = [...usedEnvNames(task), ...((script === null && secrets.unset) || [])]
+  const named = names.map((name): [string, string] => [name, environmentValue(name, variables) ?? ''])
   // The other values of a script are its `__ENV`.
   const stored = script === null ? secrets.env : only(secrets.env, ...usedEnvNames(task))
   const env = { ...Object.fromEntries(named), ...stored, ...objectFields(task['env']) }

@@ -19,13 +19,17 @@ export interface TaskSecrets {
   env: Record<string, string>
   /** Connection settings that cannot be variables, by scenario; '' is the task. */
   transport: Record<string, Fields>
+  /** The secrets that have neither a value nor a use yet, so that nothing else has their names. */
+  unset?: string[]
 }
 
 export const NO_SECRETS: TaskSecrets = { env: {}, transport: {} }
 
 /** Where both have a value, that of `recent` counts. */
 export function joinedSecrets(old: TaskSecrets, recent: TaskSecrets): TaskSecrets {
-  return { env: { ...old.env, ...recent.env }, transport: { ...old.transport, ...recent.transport } }
+  const env = { ...old.env, ...recent.env }
+  const unset = [...new Set([...(old.unset ?? []), ...(recent.unset ?? [])])].filter((name) => !env[name])
+  return { env, transport: { ...old.transport, ...recent.transport }, ...(unset.length > 0 && { unset }) }
 }
 
 type Replace = (value: unknown, name: string) => unknown
@@ -42,6 +46,7 @@ export function splitSecrets(task: Fields, written: Fields = {}): { task: Fields
   const kept = given.filter(([name, value]) => String(objectFields(written['env'])[name]) === String(value))
   const env = Object.fromEntries(given.filter((one) => !kept.includes(one)).map(([key, one]) => [key, String(one)]))
   const taken = new Set([...usedEnvNames(task), ...kept.map(([name]) => name)])
+  const unset = Object.keys(env).filter((name) => env[name] === '' && !taken.has(name))
   const names = new Map<string, string>()
   const reference: Replace = (typed, field) => {
     const value = typeof typed === 'number' ? String(typed) : typed
@@ -72,7 +77,7 @@ export function splitSecrets(task: Fields, written: Fields = {}): { task: Fields
   })
   return {
     task: { ...cleaned, ...(kept.length > 0 && { env: Object.fromEntries(kept) }) },
-    secrets: { env, transport },
+    secrets: { env, transport, ...(unset.length > 0 && { unset }) },
   }
 }
 
