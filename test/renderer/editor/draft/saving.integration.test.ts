@@ -144,6 +144,18 @@ describe.each(['stored', 'file'])('a %s task', (kind) => {
     expect((await list()).find((task) => task.id !== id).spec.name).toContain(copied)
   })
 
+  test('keeps the forms too when a conflict ends in which they differ from the text', async () => {
+    const { openTab, change, list } = await setUp(kind)
+    const { yaml, draft, save } = await openTab()
+    yaml.text = yaml.text.replace('9/a', '9/typed')
+    draft.request.url = 'http://127.0.0.1:9/form'
+    await change({ request: { url: 'http://127.0.0.1:9/theirs' } })
+    await save()
+    expect(await draft.document.choose('mine')).toHaveLength(2)
+    const paths = (await list()).map(({ spec }) => new URL(spec.request.url).pathname)
+    expect(paths.sort()).toEqual(['/form', '/theirs', '/typed'])
+  })
+
   test('says that it was deleted elsewhere, and comes back with the edit', async () => {
     const { openTab, saved, api, id } = await setUp(kind)
     const first = await openTab()
@@ -169,6 +181,14 @@ describe.each(['stored', 'file'])('a %s task', (kind) => {
     draft.document.undo()
     await save()
     expect((await saved()).name).toBe('shop')
+  })
+
+  test('keeps the name of a new secret whose value a reload has lost', async () => {
+    const { openTab, saved, id } = await setUp(kind)
+    const first = await openTab()
+    first.draft.form.env.push({ name: 'KEY', value: 's3cr3t' })
+    expect(await (await first.reload()).save()).toBe(id)
+    expect((await saved()).env).toHaveProperty('KEY')
   })
 
   test('asks again for a secret that a reload has lost, instead of sending the old one to the new server', async () => {
@@ -197,6 +217,17 @@ test('Undo and Redo restore the comments of a file, after typing and after a cha
     texts.push(read('shop.yaml'))
   }
   expect(texts).toEqual([typed, SHOP, typed, outside])
+})
+
+test('incomplete forms are not replaced by a text of the file that changes the same field', async () => {
+  const { openTab, saved } = await setUp()
+  const first = await openTab()
+  first.draft.request.url = ''
+  first.draft.form.name = 'by form'
+  first.yaml.text = first.yaml.text.replace('shop', 'typed')
+  await first.save()
+  const { draft } = await first.reload()
+  expect([draft.state, draft.form.name, (await saved()).name]).toEqual(['conflict', 'by form', 'typed'])
 })
 
 test('an edit of the forms keeps a comment that was added outside meanwhile', async () => {

@@ -63,6 +63,28 @@ test('an Undo during a write is saved after it', async () => {
   expect([edited.state, store.value]).toEqual(['saved', FIRST])
 })
 
+test('an Undo during a write survives a reload that comes before the answer', async () => {
+  vi.spyOn(source, 'write').mockImplementationOnce((value) => (put(value), new Promise(() => {})))
+  const first = await openTab()
+  first.set({ rate: 2 })
+  await vi.advanceTimersByTimeAsync(600)
+  first.edited.undo()
+  const { edited } = await first.reload()
+  expect([edited.state, edited.value.rate, store.value.rate]).toEqual(['conflict', 1, 2])
+})
+
+test.each(['mine', 'theirs'])('what is typed while a conflict ends with %s is saved after it', async (keep) => {
+  const { edited, set } = await openTab()
+  set({ rate: 2 })
+  put({ ...FIRST, rate: 3 })
+  await edited.save()
+  const { resolve } = source
+  vi.spyOn(source, 'resolve').mockImplementationOnce((...args) => (set({ url: 'b' }), resolve(...args)))
+  await edited.choose(keep)
+  await vi.advanceTimersByTimeAsync(600)
+  expect([edited.state, store.value]).toEqual(['saved', { ...FIRST, url: 'b', rate: keep === 'mine' ? 2 : 3 }])
+})
+
 test('changes of two tabs are merged, and the merge can be undone', async () => {
   const [one, two] = [await openTab(), await openTab()]
   one.set({ url: 'b' })

@@ -147,8 +147,13 @@ export class EditedTask {
   async #writeText(text: string, sent: TaskValue, base: Base<TaskValue>): Promise<Saved<TaskValue>> {
     await readYaml(text, 'YAML')
     const stored = this.#stored(await this.#update({ text }, base.version))
-    const amend = this.#takeText(text, sent, base.written, stored.value, stored.value.wording ?? text)
-    return { ...stored, amend, written: stored.value }
+    const result = stored.value.wording ?? text
+    const amend = this.#takeText(text, sent, base.written, stored.value, result)
+    this.document.beforeUse?.()
+    const now = this.document.value
+    if (now.typed === null || amend(now) !== now) return { ...stored, amend, written: stored.value }
+    // Unsaved forms have changed the same. They keep their base, so the file is a conflict for them like any other.
+    return { ...base, amend: (value) => ({ ...value, typed: typedSince(sent, value, result) }) }
   }
 
   /** Without a file, a text is only another way to fill the forms. */
@@ -161,40 +166,40 @@ export class EditedTask {
   }
 
   /**
-   * Returns the change by which the forms take over a text. What has been typed since stays.
+   * Returns the change by which the forms take over a text. What has been typed since stays. It changes nothing
+   * if the forms have changed the same.
    * @param before the forms that the text began from.
    * @param result the text of the task with the forms `read`.
    */
   #takeText(text: string, sent: TaskValue, before: TaskValue, read: TaskValue, result: string) {
-    const { document } = this
-    const formsOf = (value: TaskValue): TaskValue | null =>
-      isEqual({ ...value, typed: null }, { ...before, typed: null })
-        ? read
-        : mergeForms(before, { ...value, typed: null }, read)
-    const amend = (value: TaskValue): TaskValue => {
-      if (value.typed === null) return value
-      const typed = value.typed.text === sent.typed!.text ? null : { text: value.typed.text, from: result }
-      return { ...(formsOf(value) ?? read), typed }
-    }
     this.applied.value = { text, result }
-    document.beforeUse?.()
-    // Unsaved changes of the forms give way to the text, so Undo must have them.
-    if (formsOf(document.value) === null) document.change(amend(document.value))
-    return amend
+    return (value: TaskValue): TaskValue => {
+      if (value.typed === null) return value
+      const own = { ...value, typed: null }
+      const forms = isEqual(own, { ...before, typed: null }) ? read : mergeForms(before, own, read)
+      return forms === null ? value : { ...forms, typed: typedSince(sent, value, result) }
+    }
   }
 
   #update(edit: TaskEdit, version: string | null): Promise<Task> {
     return this.#stores.bridge.invoke('task.update', { ...edit, id: this.id.value!, version: version ?? '' })
   }
 
+  /** Changes of the forms that a typed text lacks get a copy of their own. */
   async #resolve(keep: Input<'task.resolve'>['keep'], mine: TaskValue): Promise<Resolved<TaskValue>> {
-    const parsed = parseForm(mine, this.#stores.environments.all)
     const { typed } = mine
-    if (typed === null && !parsed.ok) throw refusalOf(parsed.problems)
-    const text = typed && ((this.path.value === null ? rebased(typed, this.#textOf(mine)) : null) ?? typed.text)
-    const edit = { ...(text === null ? { spec: parsed.ok && parsed.value } : { text }), ...editOf(mine, null) }
-    const { task, copies } = await this.#stores.bridge.invoke('task.resolve', { ...edit, id: this.id.value!, keep })
-    return { ...this.#stored(task), copies }
+    const withForms = typed && this.path.value === null ? rebased(typed, this.#textOf(mine)) : null
+    const hasForms = !isEqual({ ...mine, typed: null }, this.document.base.written)
+    const edits: TaskEdit[] = typed === null ? [] : [{ text: withForms ?? typed.text }]
+    if (typed === null || (withForms === null && hasForms)) {
+      const parsed = parseForm(mine, this.#stores.environments.all)
+      if (!parsed.ok) throw refusalOf(parsed.problems)
+      edits.push({ spec: parsed.value })
+    }
+    const [{ bridge }, own] = [this.#stores, { ...editOf(mine, null), id: this.id.value! }]
+    const { task, copies } = await bridge.invoke('task.resolve', { ...edits[0], ...own, keep })
+    const more = edits[1] && (await bridge.invoke('task.resolve', { ...edits[1], ...own, keep: 'saved' }))
+    return { ...this.#stored(task), copies: [...copies, ...(more?.copies ?? [])] }
   }
 
   #withoutSecrets(value: TaskValue): TaskValue {
@@ -209,6 +214,11 @@ export class EditedTask {
     const known = typed === null ? '' : this.#textOf(value, stored)
     return { ...value, typed: typed && { text: unmaskText(typed.text, known), from: unmaskText(typed.from, known) } }
   }
+}
+
+/** The text that was typed while that of `sent` became the text `result`. */
+function typedSince(sent: TaskValue, { typed }: TaskValue, result: string): TaskValue['typed'] {
+  return typed === null || typed.text === sent.typed?.text ? null : { text: typed.text, from: result }
 }
 
 /** Says which version the masks of a value come from, unless it is the one that is replaced. */

@@ -25,7 +25,8 @@ export class EditedDocument<Value> {
   /** The version that could not be merged. Null: the document is gone. */
   readonly #theirs = shallowRef<Stored<Value> | null>()
   readonly #error = shallowRef<AppError | null>(null)
-  readonly #isWriting = shallowRef(false)
+  /** The value that is being written. */
+  readonly #sent = shallowRef<Value>()
   readonly #isKept = shallowRef(true)
   readonly #lacksSecrets = shallowRef(false)
   readonly #slot = createDraftSlot<Value>()
@@ -57,7 +58,7 @@ export class EditedDocument<Value> {
 
   get state(): DocumentState {
     if (this.#theirs.value !== undefined) return this.#theirs.value === null ? 'gone' : 'conflict'
-    if (this.#isWriting.value) return 'saving'
+    if (this.#sent.value !== undefined) return 'saving'
     return this.isEdited ? 'edited' : this.base.version === null ? 'new' : 'saved'
   }
 
@@ -189,7 +190,10 @@ export class EditedDocument<Value> {
       })
       this.#error.value = null
       this.beforeUse?.()
-      this.#show(stored, stored.value)
+      // What was typed meanwhile is a change of what was sent.
+      this.#base.value = { ...this.base, value: mine, written: mine }
+      this.#hasNoBase = false
+      this.#take(stored, {})
       return copies
     })
   }
@@ -204,7 +208,7 @@ export class EditedDocument<Value> {
   /** Resolves with whether another write may follow: this one was only a part, or the store had a newer version. */
   async #write(): Promise<boolean> {
     const [sent, began] = [this.value, this.base.version]
-    this.#isWriting.value = true
+    this.#sent.value = sent
     try {
       const {
         value,
@@ -217,7 +221,6 @@ export class EditedDocument<Value> {
       this.#history.present.value = amend(this.value)
       this.#error.value = null
       this.#lacksSecrets.value = false
-      this.#keepDraft()
       return written !== undefined && (version !== began || !isEqual(this.value, sent))
     } catch (thrown) {
       const error = asAppError(thrown)
@@ -226,7 +229,8 @@ export class EditedDocument<Value> {
       if (isOutdated) return true
       throw error
     } finally {
-      this.#isWriting.value = false
+      this.#sent.value = undefined
+      this.#keepDraft()
     }
   }
 
@@ -242,7 +246,7 @@ export class EditedDocument<Value> {
     return isOther
   }
 
-  #take(theirs: Stored<Value>): void {
+  #take(theirs: Stored<Value>, place: Place = { isOutside: true }): void {
     const { merge = mergeValues } = this.#source
     const { written, value } = this.base
     // The notation of the store is no change of theirs, and that of the user is none of mine. Either base shows only one.
@@ -250,7 +254,7 @@ export class EditedDocument<Value> {
       this.#hasNoBase ? null : (merge(written, this.value, theirs.value) ?? merge(value, this.value, theirs.value))
     const next = !this.isEdited || isEqual(this.value, theirs.value) ? theirs.value : merged()
     if (next === null) this.#theirs.value = theirs
-    else this.#show(theirs, next, { isOutside: true })
+    else this.#show(theirs, next, place)
   }
 
   #show({ value, version }: Stored<Value>, next: Value, place?: Place): void {
@@ -275,17 +279,25 @@ export class EditedDocument<Value> {
     this.#saveSoon()
   }
 
+  /**
+   * The value has changed during a write. That is a change even if it is the base again, and after a crash nobody knows
+   * whether it began from the base or from what was sent.
+   */
+  get #isOvertaken(): boolean {
+    return this.#sent.value !== undefined && this.#sent.value !== this.value
+  }
+
   #saveSoon(): void {
     const { saveAfterMs = SAVE_AFTER_MS } = this.#source
     clearTimeout(this.#timer)
-    // A write that is under way makes the present value a change, even if it is the base again.
-    const isDue = (this.isEdited || this.#isWriting.value) && !this.lacksSecrets && !this.#isClosed
+    const isDue = (this.isEdited || this.#isOvertaken) && !this.lacksSecrets && !this.#isClosed
     if (isDue && saveAfterMs !== null) this.#timer = setTimeout(() => void this.save().catch(() => false), saveAfterMs)
   }
 
   #keepDraft(): void {
     if (this.#isClosed) return
-    if (this.isEdited) return void (this.#isKept.value = this.#slot.keep(this.#source.key(), this.#draft()))
+    if (this.isEdited || this.#isOvertaken)
+      return void (this.#isKept.value = this.#slot.keep(this.#source.key(), this.#draft()))
     this.#slot.remove()
     this.#isKept.value = true
   }
@@ -309,7 +321,7 @@ export class EditedDocument<Value> {
     return {
       value,
       version: base.version,
-      ...(!this.#hasNoBase && { base: this.#draftBase.value }),
+      ...(!this.#hasNoBase && !this.#isOvertaken && { base: this.#draftBase.value }),
       ...((this.lacksSecrets || typed.length > 0) && { lacksSecrets: true, emptied: [...emptied] }),
     }
   }
