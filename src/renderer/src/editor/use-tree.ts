@@ -23,6 +23,13 @@ export function useTree(draft: Draft, attempt: Readonly<Ref<Attempt | null>>) {
     { flush: 'sync' },
   )
 
+  // A version from elsewhere numbers its rows anew, so the key of the selected row may belong to another step.
+  watch(
+    () => draft.document?.steps.past.at(-1),
+    (step) => step?.isOutside === true && tree.showStep(),
+    { flush: 'sync' },
+  )
+
   // Selects the first step that failed. Errors and questions are shown beside a step too.
   watch(attempt, (ended) => {
     if (ended === null) return

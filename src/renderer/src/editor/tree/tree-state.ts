@@ -49,8 +49,7 @@ export function createTreeState(draft: TreeDraft): TreeState {
     const own = rows.value.filter(({ place }) => place === draft.place)
     const key = chosen.value?.step === draft.selected ? chosen.value.key : null
     return (
-      // A newer version of the task numbers its rows anew.
-      own.find((row) => row.key === key && (row.kind !== 'step' || row.node.step === draft.selected)) ??
+      own.find((row) => row.key === key) ??
       own.find(({ node }) => node.step === draft.selected) ??
       own.findLast(({ kind }) => kind === 'step' || kind === 'scenario') ??
       rows.value.at(-1)
