@@ -1,6 +1,6 @@
 import { useRouter } from 'vue-router'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
-import { asAppError } from '../stores/bridge.ts'
+import { asAppError } from '../../../shared/errors.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useOpening, type Progress } from '../stores/opening.ts'
 import { useRecording } from '../stores/recording.ts'

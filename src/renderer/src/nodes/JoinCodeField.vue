@@ -1,9 +1,8 @@
 <script setup lang="ts">
 import { ref, shallowRef, useId } from 'vue'
-import type { AppError } from '../../../shared/errors.ts'
+import { asAppError, type AppError } from '../../../shared/errors.ts'
 import AppButton from '../components/AppButton.vue'
 import { useText } from '../locales/use-text.ts'
-import { asAppError } from '../stores/bridge.ts'
 
 /** Takes a join code. It is a secret, so it is never shown, and is forgotten as soon as it has been sent. */
 const props = defineProps<{ label: string; join: (code: string) => Promise<void> }>()

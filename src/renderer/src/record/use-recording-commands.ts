@@ -1,5 +1,5 @@
 import { refusedHost, useAllowHost } from '../composables/use-allow-host.ts'
-import { asAppError } from '../stores/bridge.ts'
+import { asAppError } from '../../../shared/errors.ts'
 import { useNotices } from '../stores/notices.ts'
 
 /** Commands of the recording that can fail or need a permission. */

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import type { ConnectionStep } from '../../../shared/contract/contract.ts'
-import { asAppError, useBridge } from '../stores/bridge.ts'
+import { asAppError } from '../../../shared/errors.ts'
+import { useBridge } from '../stores/bridge.ts'
 import CommandButton from '../components/CommandButton.vue'
 import { useText } from '../locales/use-text.ts'
 import { useSettings } from '../stores/settings.ts'

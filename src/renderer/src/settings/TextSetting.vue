@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref, useId, watch } from 'vue'
-import { asAppError } from '../stores/bridge.ts'
+import { asAppError } from '../../../shared/errors.ts'
 import { useText } from '../locales/use-text.ts'
 import { useSettings } from '../stores/settings.ts'
 import SettingRow from './SettingRow.vue'

@@ -4,8 +4,6 @@ import type { Bridge } from '../../../shared/contract/rpc.ts'
 import { asAppError } from '../../../shared/errors.ts'
 import { createHttpBridge, type HttpBridge } from './http-bridge.ts'
 
-export { asAppError }
-
 /** The UI's connection to the backend. The desktop app cannot lose it, and so lacks `onReset` and `onConnection`. */
 export type ScreenBridge = Bridge & Partial<Pick<HttpBridge, 'onReset' | 'onConnection'>>
 

@@ -1,9 +1,9 @@
 import type { MessageData } from '../../../shared/messages/message.ts'
-import type { AppError } from '../../../shared/errors.ts'
+import { asAppError, type AppError } from '../../../shared/errors.ts'
 import { defineStore } from 'pinia'
 import { ref } from 'vue'
 import type { Notice } from '../../../shared/contract/contract.ts'
-import { asAppError, useBridge } from './bridge.ts'
+import { useBridge } from './bridge.ts'
 import { useCluster } from './cluster.ts'
 import { remember, rememberedNames } from './remembered.ts'
 

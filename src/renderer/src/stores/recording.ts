@@ -8,12 +8,12 @@ import type {
   ReviewDraft,
   ValueChoice,
 } from '../../../shared/contract/recording.ts'
-import type { AppError } from '../../../shared/errors.ts'
+import { asAppError, type AppError } from '../../../shared/errors.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TransactionChoices } from '../../../shared/task/upkeep/merge-types.ts'
 import { targetInQuery } from './record-target.ts'
-import { asAppError, useBridge } from './bridge.ts'
+import { useBridge } from './bridge.ts'
 import { createReads } from './reads.ts'
 
 /** The state of this node's site recording, from the visit in the browser until the task is saved. */

@@ -31,8 +31,11 @@ export function taskValue(task: Task | null): TaskValue {
 
 export function parseForm(form: TaskForm, environments: readonly Environment[]): ParseResult<TaskSpec> {
   const problems = formProblems(form)
-  if (problems.length > 0) return { ok: false, problems, warnings: [] }
-  return parseWrittenTask(specInput(form), environments)
+  if (waitingProblems(form).length > 0) return { ok: false, problems, warnings: [] }
+  const parsed = parseWrittenTask(specInput(form), environments)
+  if (problems.length === 0) return parsed
+  const others = parsed.ok ? [] : parsed.problems.filter(({ path }) => problems.every((one) => one.path !== path))
+  return { ok: false, problems: [...problems, ...others], warnings: [] }
 }
 
 /** What the parser cannot see. */

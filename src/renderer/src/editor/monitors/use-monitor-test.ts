@@ -1,7 +1,7 @@
 import { computed, shallowRef, type ComputedRef } from 'vue'
 import type { MonitorTest, MonitorTestInput } from '../../../../shared/contract/monitors.ts'
-import type { AppError } from '../../../../shared/errors.ts'
-import { asAppError, useBridge } from '../../stores/bridge.ts'
+import { asAppError, type AppError } from '../../../../shared/errors.ts'
+import { useBridge } from '../../stores/bridge.ts'
 import { monitorInput, type MonitorForm } from './monitor-form.ts'
 import { createReads } from '../../stores/reads.ts'
 

@@ -5,7 +5,8 @@ const methodsByDescriptor = shallowReactive(new Map<string, string[]>())
 
 <script setup lang="ts">
 import { computed, ref, shallowReactive, useTemplateRef, watch } from 'vue'
-import { asAppError, useBridge } from '../../stores/bridge.ts'
+import { asAppError } from '../../../../shared/errors.ts'
+import { useBridge } from '../../stores/bridge.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FilePicker from '../../components/FilePicker.vue'
 import { useText } from '../../locales/use-text.ts'

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { ref, shallowRef } from 'vue'
-import type { AppError } from '../../../../shared/errors.ts'
+import { asAppError, type AppError } from '../../../../shared/errors.ts'
 import type { UploadSpec } from '../../../../shared/task/task.ts'
 import AppButton from '../../components/AppButton.vue'
 import { useText } from '../../locales/use-text.ts'
-import { asAppError, useBridge } from '../../stores/bridge.ts'
+import { useBridge } from '../../stores/bridge.ts'
 import { useTasks } from '../../stores/tasks.ts'
 import TextField from '../fields/TextField.vue'
 
