@@ -64,6 +64,7 @@ interface Mounted extends View {
   render(): VNode
   document(): EditedDocument<unknown> | null
   beforeLeaving(): void
+  showsState(): boolean
 }
 
 /** The variables of the script of a component. */
@@ -121,7 +122,7 @@ export function open(wire: Bridge, texts: Plugin, kind: 'task' | 'environment', 
       if (document?.state === 'conflict' && document.isComplete) void document.choose(side).catch(nothing)
     },
     undoList: () => JSON.stringify([view.document()?.steps.past, view.document()?.steps.future]),
-    isSaved: () => view.document()?.state === 'saved',
+    isSaved: () => view.document()?.state === 'saved' && view.showsState(),
     throwErrors() {
       if (errors.length > 0) throw errors[0]
     },
@@ -143,6 +144,7 @@ function taskView(id: string): Mounted {
     render: () => h(Editor, { id }),
     document: () => draft().document as EditedDocument<unknown> | null,
     beforeLeaving: nothing,
+    showsState: () => true,
     show: (view) => void (draft().page = view === 'yaml' ? 'yaml' : 'request'),
     forms() {
       const { name, steps, vars, env } = toRefs(draft().form)
@@ -180,6 +182,8 @@ function environmentView(): Mounted {
     render: () => h(List),
     document,
     beforeLeaving: () => void list!.saveEdits(),
+    // The page shows the error of a broken file in place of an unchanged form.
+    showsState: () => store.list.error === null,
     show: nothing,
     forms: () => document() && { all: form!.form, variables: form!.form.variables, secrets: form!.form.secrets },
     text: nothing,

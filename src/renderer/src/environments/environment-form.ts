@@ -140,5 +140,10 @@ export function withSecrets(draft: EnvironmentFields, stored: EnvironmentFields)
     const value = stored.variables.find(({ name }) => name === (sameAs ?? row.name))?.value
     return value === undefined ? { ...row, isLost: true } : { ...row, value }
   }
-  return { ...draft, variables: draft.variables.map(variable) }
+  // Undo can return to a row as it was typed, before its value was stored.
+  const secret = (row: Row): Row => {
+    const id = row.id ?? stored.secrets.find(({ name }) => name === row.name)?.id
+    return row.isLost === true && id !== undefined ? { ...row, id } : row
+  }
+  return { ...draft, variables: draft.variables.map(variable), secrets: draft.secrets.map(secret) }
 }
