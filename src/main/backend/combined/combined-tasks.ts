@@ -1,5 +1,4 @@
 import { SerialQueue } from '../../../shared/serial-queue.ts'
-import { needsScriptRights } from '../../../shared/task/code.ts'
 import { isLive, transition } from '../../../shared/task/running/transition.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
 import { hasForeignCode, specHashOf } from '../code-origin.ts'

@@ -42,8 +42,8 @@ export async function serve(flags: ServeFlags, entries: Entries): Promise<number
 }
 
 async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog: NodeLog | undefined): Promise<number> {
-  const port = parsePort(flags.port, '--port', '7410')
-  const access = accessOf(flags)
+  const [port, access] = [parsePort(flags.port, '--port', '7410'), accessOf(flags)]
+  const place = flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }
   // The app reads a stored join code itself, and starts even if that is damaged.
   const { joined: _, ...sources } = await sourcesOf(flags)
   const { node } = await checkedCluster(sources)
@@ -52,8 +52,7 @@ async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog:
     import('../../api/http/server.ts'),
     import('../../api/http/sign-in.ts'),
   ])
-  const project = await projectOf(flags, entries)
-  const signalled = firstSignal()
+  const [project, signalled] = [await projectOf(flags, entries), firstSignal()]
   let started: { api: Api } | null = null
   const stopHealth = await startHealth(flags, {
     notReady: () => (started === null ? 'waiting for Redis' : null),
@@ -72,7 +71,7 @@ async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog:
       mayStartAlone: false,
       priority: PRIORITY,
       carriesLoad: flags.localLoad !== false,
-      ...(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }),
+      ...place,
     }),
   )
   if (app === null) return EXIT.passed
@@ -88,7 +87,7 @@ async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog:
       staticDir: entries.renderer,
       onError: (error) =>
         printNotice({ level: 'bad', text: `internal error: ${error instanceof Error ? error.stack : String(error)}` }),
-      session: await keptSession(secretsIn(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir })),
+      session: await keptSession(secretsIn(place)),
     })
     if (app.address !== null) process.stdout.write(`${node.name} joined ${app.address}\n`)
     printLinks(http)
