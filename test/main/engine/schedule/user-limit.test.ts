@@ -64,7 +64,7 @@ it('lets all users of a script take turns', async () => {
 it('divides what the rates of a node leave among its runs whose requests are not known', () => {
   const run = (runId: string, load: object, share = ALL, spec = {}) => ({
     runId,
-    spec: { transport: {}, ...spec },
+    spec: { transport: {}, load, ...spec },
     share,
     elapsedMs: 0,
     load: compileLoad({ duration: '1m', ...load }),

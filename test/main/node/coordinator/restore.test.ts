@@ -12,6 +12,7 @@ const task: Task = {
   spec: specOf(),
   status: 'draft',
   revision: 1,
+  version: 'first',
   runId: null,
   wantedRate: null,
   reason: null,
