@@ -13,6 +13,7 @@ import type { Changes } from './changes.ts'
 import { readInside } from './folder-files.ts'
 import { encodedLike, encodedRows } from './file-encoding.ts'
 import { pathFrom, withRequestFiles, type OpenedFile } from './read-file.ts'
+import type { BodyEdit } from './shared-bodies.ts'
 import { objectsInList, only, without, withoutRepeats } from './task-parts.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
 import { isRowPath } from '../../shared/task/data/uploads.ts'
@@ -90,28 +91,23 @@ export class LinkedFiles {
       .map((name) => pathFrom(this.#changes.root, this.#path, name))
   }
 
-  /** Writes edited bodies to the files that they came from. @param kept files that stay; their bodies go into the task. */
-  saveBodies(before: TaskSpec, after: TaskSpec, kept: readonly string[] = []): void {
+  /** Writes edited bodies to the files that they came from. @param mustStay the body then goes into the task. */
+  async saveBodies(before: TaskSpec, after: TaskSpec, mustStay: (edit: BodyEdit) => Promise<boolean>): Promise<void> {
     const { root } = this.#changes
-    const bodies = new Map<string, unknown>()
-    mapRequests(withoutRepeats(before), (request, place) => {
-      bodies.set(place, request['body'])
-      return request
-    })
+    const bodies = bodiesByPlace(before)
     const remaining = requestsOf(after).map(({ body }) => body)
-    mapRequests(withoutRepeats(after), (request, place) => {
-      const [former, { body }] = [bodies.get(place), request]
-      const link = this.#links.find(({ read }) => former !== undefined && read['body'] === former)
+    for (const [place, body] of bodiesByPlace(after)) {
+      const former = bodies.get(place)
+      const link = this.#links.find(({ read }) => read['body'] === former)
       // A file that another step still sends stays as it is.
-      if (link === undefined || typeof body !== 'string' || remaining.includes(former)) return request
+      if (former === undefined || link === undefined || remaining.includes(former)) continue
       const path = pathFrom(root, this.#path, String(link.written['bodyFile']))
       const bytes = readInside(root, path)
-      if (bytes?.toString() !== former || kept.includes(path)) return request
+      if (bytes?.toString() !== former || (await mustStay({ path, former, body }))) continue
       this.#changes.replace(path, encodedLike(bytes, body))
       this.#links.push({ read: { body }, written: link.written })
       remaining.push(former)
-      return request
-    })
+    }
   }
 
   /** Writes edited code to its file. If the task uses that file with different texts, the file stays as it is. */
@@ -236,6 +232,15 @@ export class LinkedFiles {
     const path = changes.add(wanted, Buffer.from(content), hasSecretColumns(data))
     return { [format]: posix.basename(path), ...only(data, 'delimiter') }
   }
+}
+
+function bodiesByPlace(task: TaskSpec): Map<string, string> {
+  const bodies = new Map<string, string>()
+  mapRequests(withoutRepeats(task), (request, place) => {
+    if (typeof request['body'] === 'string') bodies.set(place, request['body'])
+    return request
+  })
+  return bodies
 }
 
 /** Whether these are the edited rows of the same file. Passwords are never added to a file that had none. */

@@ -20,6 +20,7 @@ import { FolderIndex, type Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import { openFile, pathFrom, requireInside, type OpenedFile, type Reading } from './read-file.ts'
 import { planRestore } from './restored-files.ts'
+import type { OtherTask } from './shared-bodies.ts'
 import { writeEditedScript, writeNewScript } from './write-script.ts'
 import {
   shownText,
@@ -336,7 +337,8 @@ export class TaskFolder {
   ): Promise<FileTask> {
     const changes = new Changes(this.reading.root)
     try {
-      const { path, secrets } = await write({ ...this.reading, changes, kept: this.#kept.get(id) })
+      const othersUsing = (file: string): OtherTask[] => this.#othersUsing(id, file)
+      const { path, secrets } = await write({ ...this.reading, changes, kept: this.#kept.get(id), othersUsing })
       await this.#commit(id, changes, this.#own(secrets), former)
       if (this.#memory.idOf(path) !== id) this.#memory.assign(path, id)
       if (former !== undefined && former.path !== path) await this.index.read(former.path)
@@ -354,6 +356,14 @@ export class TaskFolder {
     } finally {
       changes.takeBack()
     }
+  }
+
+  #othersUsing(own: string, file: string): OtherTask[] {
+    return this.index
+      .entries()
+      .flatMap(({ id, source }) =>
+        id !== own && source?.uses.includes(file) === true ? { source, secrets: this.#memory.secretsOf(id) } : [],
+      )
   }
 
   /** Values of the machine's own variables are not stored, so that they can change. */

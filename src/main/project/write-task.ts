@@ -13,6 +13,7 @@ import { encodedLike } from './file-encoding.ts'
 import { LinkedFiles } from './linked-files.ts'
 import { invalid, openFile, pathFrom, projectFileSource, type OpenedFile, type Reading } from './read-file.ts'
 import { withoutSecretVars, withSecretVars } from './secret-vars.ts'
+import { harmsOthers, type BodyEdit, type OtherTask } from './shared-bodies.ts'
 import { without } from './task-parts.ts'
 import { joinedSecrets, withMasks, withoutMasks, splitSecrets, type TaskSecrets } from './task-secrets.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
@@ -24,6 +25,8 @@ export interface Writing extends Reading {
   changes: Changes
   /** Body files that this save must not replace. */
   kept?: readonly string[] | undefined
+  /** The other tasks of the folder that use a file. */
+  othersUsing?: (path: string) => OtherTask[]
 }
 
 export interface Written {
@@ -64,7 +67,10 @@ export async function writeEditedTask(
   path = file.path,
 ): Promise<Written> {
   const linked = await LinkedFiles.of(writing.changes, path, file)
-  if (path === file.path) linked.saveBodies(file.spec, spec, writing.kept)
+  const { kept = [], othersUsing } = writing
+  const mustStay = async (edit: BodyEdit): Promise<boolean> =>
+    kept.includes(edit.path) || harmsOthers(writing, othersUsing?.(edit.path) ?? [], edit, [file.spec, spec])
+  if (path === file.path) await linked.saveBodies(file.spec, spec, mustStay)
   const before = splitSecrets(linked.withPaths(file.spec), file.written).task
   if (path === file.path) linked.saveCode(spec)
   const { task: after, secrets } = splitSecrets(linked.withPaths(withSecretVars(spec, file.written)), file.written)

@@ -1,6 +1,7 @@
 import { isSame } from '../../../shared/plain-input.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { formerKey, withOrigins, type Part } from './origins.ts'
+import { respelled } from './respelled.ts'
 
 type Fields = Record<string, unknown>
 
@@ -16,6 +17,7 @@ function merged(file: unknown, part: Part, written = part.match && writtenAt(fil
   const { value, match, children } = part
   if (written !== undefined && isSame(match?.value, value)) return written
   if (Array.isArray(value)) return children.map((child) => merged(file, child))
+  if (typeof value === 'string' && typeof match?.value === 'string') return respelled(written, match.value, value)
   if (!isRecord(value)) return value
   if (isRecord(written) && isRecord(match?.value ?? {})) return mergedFields(file, part, written)
   return Object.fromEntries(children.map((child) => [child.key, merged(file, child)]))
