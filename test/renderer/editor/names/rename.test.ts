@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { specInput, taskForm, type TaskForm } from '../../../../src/renderer/src/editor/draft/task-form.ts'
+import { formProblems } from '../../../../src/renderer/src/editor/draft/task-value.ts'
 import { repeatedNames } from '../../../../src/renderer/src/editor/names/name-lists.ts'
 import { typedName, type Renamed } from '../../../../src/renderer/src/editor/names/named-values.ts'
 import { rename, settleNames } from '../../../../src/renderer/src/editor/names/rename.ts'
@@ -37,7 +38,7 @@ const shop = (names: Record<string, string> = {}) => {
     data: { user: csv, [users]: csv },
     rateLimits: { sl: { rate: 1 }, [slow]: { rate: 2 } },
     auth: { type: 'bearer', token: `{{env.${KEY}}}` },
-    code: { asText: [items] },
+    code: { asText: [items, `draw.${num}`] },
     steps: [
       get('list', `{{vars.${host}}}/{{vars.ho}}/{{vars.se}}/{{${users}.id}}/{{user.id}}/vars.host`, {
         extract: { it: '$.a', [items]: 'css "a" all', [`${items}.id`]: 'css "b"' },
@@ -112,12 +113,81 @@ test('code that asks all scopes keeps a name that something else has too', () =>
   expect(form.steps[0]!.after).toBe(after('no'))
 })
 
+test.each([
+  "pm.variables.replaceIn('{{region}}/{{NAME}}/{{uids}}'); log('{{uid}}')",
+  'pm.environment.replaceIn(`${f(")")}/{{step.NAME}}`); pm.globals.replaceIn("{{uid}}")',
+  "pm.variables.replaceIn(JSON.stringify({ uid: f(1) + '{{ _.NAME }}' })) + '{{uid}}'",
+  "pm.environment\n  ?.hasOwn('NAME')",
+  "postman.getEnvironmentVariable('NAME'); postman.getGlobalVariable('uid')",
+  "pm.environment.toObject().NAME + pm.variables.toObject()['NAME'] + pm.variables.toObject().uids",
+])('an extraction is renamed in %s', (code) => {
+  const after = code.replaceAll('NAME', 'uid')
+  const { form } = editedTree({ load, steps: [get('one', '', { extract: { uid: '$.id' }, after })] })
+  retype(form, form.steps[0]!.extract[0]!, 'person')
+  expect(form.steps[0]!.after).toBe(code.replaceAll('NAME', 'person'))
+})
+
+test('code from a file keeps a name, also as a module', () => {
+  const code = (name: string) => {
+    const file = { file: 'lib.js', text: "pm.variables.get('a')" }
+    return { before: file, modules: { 'lib.js': file, 'own.js': `pm.variables.get('${name}')` } }
+  }
+  const { form } = editedTree({ load, vars: { a: '1' }, code: code('a'), steps: [get('one', '')] })
+  retype(form, form.vars[0]!, 'b')
+  expect(form.code).toEqual(code('b'))
+})
+
+describe('a name that would mix up two values', () => {
+  const task = {
+    vars: { tongue: 'de', size: '1' },
+    scenarios: {
+      a: {
+        load,
+        vars: { region: 'us' },
+        steps: [
+          get('one', '{{vars.tongue}}/{{vars.region}}', { extract: { uid: '$.id' } }),
+          get('two', '', { extract: { oid: '$.id' } }),
+          get('three', '{{step.uid}}/{{step.oid}}/{{step.n}}', { after: "pm.variables.get('size')" }),
+        ],
+        flow: ['one', 'two', { count: 'n' }, 'three'],
+      },
+    },
+  }
+
+  test.each<[string, string, (form: TaskForm) => Renamed]>([
+    ['vars.tongue', 'tongue', (form) => form.scenarios[0]!.vars[0]!],
+    ['', 'region', (form) => form.vars[0]!],
+    ['steps[1].extract.uid.name', 'uid', (form) => form.scenarios[0]!.steps[1]!.extract[0]!],
+    ['steps[0].extract.oid.name', 'oid', (form) => form.scenarios[0]!.steps[0]!.extract[0]!],
+    ['steps[0].extract.size.name', 'size', (form) => form.scenarios[0]!.steps[0]!.extract[0]!],
+    ['flow[2].count', 'uid', (form) => form.scenarios[0]!.flow.iterations.children[2]!],
+  ])('is an error at its field, and each keeps its uses: %s %s', (field, name, rowOf) => {
+    const { form, opened, saved } = editedTree(task)
+    const former = typedName(rowOf(form))
+    retype(form, rowOf(form), name)
+    const path = field === '' ? `vars.${name}` : `scenarios.a.${field}`
+    expect(formProblems(form)).toMatchObject([{ path, message: `The name "${name}" is used twice.` }])
+    retype(form, rowOf(form), former)
+    expect([formProblems(form), saved()]).toEqual([[], opened])
+  })
+
+  test('is an override in a new row', () => {
+    const { form, saved } = editedTree(task)
+    const { vars } = form.scenarios[0]!
+    vars.push({ name: '', value: 'fr' })
+    retype(form, vars[1]!, 'tongue')
+    expect([formProblems(form), saved().scenarios!['a']!.vars]).toEqual([[], { region: 'us', tongue: 'fr' }])
+  })
+})
+
 test('of two extractions with one name, each has the uses that get its value', () => {
   const extract = { id: '$.id' }
   const steps = [get('a', '', { extract }), get('b', '{{step.id}}', { extract }), get('c', '{{step.id}}')]
   const { form, saved } = editedTree({ load, steps })
   retype(form, form.steps[1]!.extract[0]!, 'order')
   expect(saved().steps!.map(({ request }) => request.url.slice(9))).toEqual(['', '{{step.id}}', '{{step.order}}'])
+  retype(form, form.steps[1]!.extract[0]!, 'id')
+  expect(saved()).toEqual(requireTaskSpec({ load, steps }))
 })
 
 test('a login and its refresh keep giving the same value', () => {

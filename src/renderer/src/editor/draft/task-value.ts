@@ -5,6 +5,7 @@ import type { ParseResult, Task, TaskSpec } from '../../../../shared/task/task.t
 import { mergeTexts } from '../../stores/documents/merge.ts'
 import { waitingProblems } from '../data/data-form.ts'
 import { repeatedNames } from '../names/name-lists.ts'
+import { mergingNames } from '../names/rename.ts'
 import { emptyForm, specInput, taskForm, type TaskForm } from './task-form.ts'
 
 /** A task as a document: its forms, and what they do not show. */
@@ -40,7 +41,7 @@ export function parseForm(form: TaskForm, environments: readonly Environment[]):
 
 /** What the parser cannot see. */
 export function formProblems(form: TaskForm): Problem[] {
-  return [...waitingProblems(form), ...repeatedNames(form)]
+  return [...waitingProblems(form), ...repeatedNames(form), ...mergingNames(form)]
 }
 
 /** The typed text with the changes that the task has had since. Null if they overlap. */

@@ -7,7 +7,9 @@ import type { Pair } from '../fields/pairs.ts'
 import type { LimitRow } from '../load/rate-limit-form.ts'
 import type { JudgedForm } from '../removals/criteria.ts'
 import type { ScenarioForm } from '../scenarios/scenario-form.ts'
+import type { FlowNode } from '../steps/flow-form.ts'
 import type { ValuesForm } from '../tree/carried-parts.ts'
+import { prefixOf, treeRows } from '../tree/tree-rows.ts'
 
 /** The parts of the form that have names, or use them. */
 export interface NamedForm extends JudgedForm, ValuesForm {
@@ -30,9 +32,27 @@ export function repeatedNames(form: NamedForm): Problem[] {
       const name = row.name.trim()
       const isRepeated = name !== '' && seen.has(name)
       seen.add(name)
-      return isRepeated ? problem(pathOf(name, i), msg('monitors.nameTaken', { name }), msg('monitors.rename')) : []
+      return isRepeated ? usedTwice(pathOf(name, i), name) : []
     })
   })
+}
+
+export function usedTwice(path: string, name: string): Problem {
+  return problem(path, msg('monitors.nameTaken', { name }), msg('monitors.rename'))
+}
+
+/** The rows whose uses still have their former name, each with the path of its field. */
+export function waitingRows(form: NamedForm): [row: { name: string } | FlowNode, path: string][] {
+  const ofLists = listsOf(form).flatMap(([rows, pathOf]) =>
+    rows.flatMap((row, i) => ('usedAs' in row ? [[row, pathOf(row.name.trim(), i)] as [typeof row, string]] : [])),
+  )
+  const ofFlows = treeRows(form)
+    .filter(({ node }) => 'usedAs' in node)
+    .map((row): [FlowNode, string] => {
+      const field = row.kind === 'set' || row.kind === 'count' ? row.kind : 'as'
+      return [row.node, `${prefixOf(row)}${row.path}.${field}`]
+    })
+  return [...ofLists, ...ofFlows]
 }
 
 function listsOf(form: NamedForm): NameList[] {

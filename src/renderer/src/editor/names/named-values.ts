@@ -19,6 +19,8 @@ export interface Naming {
   isTaken: (name: string) => boolean
   /** The task has the name in another meaning. It becomes that of the row only if the user ends with it. */
   isInUse: (name: string) => boolean
+  /** Some uses could no longer tell the row from another value with the new name, and that is an error too. */
+  merges?: (from: string, to: string) => boolean
   move: (from: string, to: string) => void
   /** What an empty name stands for. */
   fallback?: string
@@ -80,13 +82,18 @@ export function providersIn({ steps, flow }: Workload): (ExtractRow | FlowNode)[
   return [...steps.flatMap(({ extract }) => extract), ...nodes]
 }
 
-function usesOf(form: NamedForm, parts: readonly object[], group: Group, name: string): Use[] {
+/** Whether no value of another group has a name, so that code which asks all scopes for it means this group. */
+function isOnlyOne(form: NamedForm, parts: readonly object[], group: Group, name: string): boolean {
+  if (group === 'draw' || group === 'data') return true
   const owners = [form, ...form.scenarios]
   const has = (rows: readonly Renamed[]): boolean => rows.some((row) => knownName(row) === name)
-  const sets = new RegExp(String.raw`\bpm\.(\w+)\.set\(\s*['"\x60]${RegExp.escape(name)}['"\x60]`, 'g')
+  const sets = new RegExp(
+    String.raw`\b(?:pm\.(\w+)\.set|postman\.setEnvironmentVariable)\(\s*['"\x60]${RegExp.escape(name)}['"\x60]`,
+    'g',
+  )
   const own = group === 'vars' ? 'collectionVariables' : 'environment'
   const isSetElsewhere = (text: string): boolean =>
-    text.matchAll(sets).some(([, scope]) => scope !== own && scope !== 'variables')
+    text.matchAll(sets).some(([, scope = 'environment']) => scope !== own && scope !== 'variables')
   const isOther = {
     vars: group !== 'vars' && owners.some(({ vars }) => has(vars)),
     env: group !== 'env' && has(form.env),
@@ -95,7 +102,19 @@ function usesOf(form: NamedForm, parts: readonly object[], group: Group, name: s
     initial: owners.some(({ code }) => Object.values(code.variables ?? {}).some(has)),
     set: usesIn(parts, (text, _, isScript) => (isScript && isSetElsewhere(text) ? '' : text)).length > 0,
   }
-  return valueUses(parts, group, name, group === 'draw' || group === 'data' || !Object.values(isOther).includes(true))
+  return !Object.values(isOther).includes(true)
+}
+
+function usesOf(form: NamedForm, parts: readonly object[], group: Group, name: string): Use[] {
+  return valueUses(parts, group, name, isOnlyOne(form, parts, group, name))
+}
+
+/** Whether code asks all scopes for a value that is used, and would find one of another group under its new name. */
+function mergesInCode(form: NamedForm, parts: readonly object[], group: Group, from: string, to: string): boolean {
+  const renamed = (name: string, asksAll: boolean): string =>
+    JSON.stringify(valueUses(parts, group, name, asksAll).map((use) => use.renamed('')))
+  const isAsked = (name: string): boolean => renamed(name, true) !== renamed(name, false)
+  return !isOnlyOne(form, parts, group, to) && usesOf(form, parts, group, from).length > 0 && [from, to].some(isAsked)
 }
 
 function apply(uses: readonly Use[], to: string): void {
@@ -112,6 +131,20 @@ export function valueNaming(form: NamedForm, owner: Workload, group: Exclude<Gro
     isTaken: (name) => rowsOf(owner).some((one) => one !== row && knownName(one) === name),
     isInUse: (name) =>
       others.some((one) => knownName(one) === name) || usesOf(form, everywhere, group, name).length > 0,
+    merges(from, to) {
+      const rowIn = (one: Workload, name: string): Renamed | undefined =>
+        [...rowsOf(one), ...rowsOf(form)].find((seen) => knownName(seen) === name)
+      const isShared = usesOf(form, sharedParts(form), group, from).length > 0
+      return workloadsOf(form).some((one) => {
+        if (!isShared && rowIn(one, from) !== row) return false
+        const parts = [...sharedParts(form), ...ownParts(form, one)]
+        const isUsed = (name: string): boolean => usesOf(form, parts, group, name).length > 0
+        const other = rowIn(one, to)
+        if (other === undefined) return mergesInCode(form, parts, group, from, to)
+        // A row that nothing uses, such as a new one, overrides the value of the task on purpose.
+        return isUsed(from) && (isUsed(to) || rowsOf(one).includes(other))
+      })
+    },
     move(from, to) {
       const twins = others.filter((one) => knownName(one) === from)
       // A shared part can have only one name for the values of all scenarios, so these get it together.
@@ -152,6 +185,15 @@ export function stepValueNaming(form: NamedForm, workload: Workload, row: Extrac
       named(workload, name).length > 0 ||
       usesOf(form, everywhere([workload]), 'step', name).length > 0 ||
       [form, workload].some(({ thresholds }) => thresholds.some(({ metric }) => metric.startsWith(`${name}: `))),
+    merges(from, to) {
+      const [parts, others] = [everywhere([workload]), named(workload, to)]
+      if (others.length === 0) return mergesInCode(form, parts, 'step', from, to)
+      const count = (within: object[], name: string): number => usesOf(form, within, 'step', name).length
+      if (count(parts, from) === 0) return false
+      // Places may share a name if each use still gets its value from the same one.
+      const reached = partsReached(workload, row, others)
+      return reached === null || count(reached, to) > 0 || count(reached, from) < count(parts, from)
+    },
     move(from, to) {
       const isShared = usesOf(form, sharedParts(form), 'step', from).length > 0
       const within = isShared ? workloadsOf(form) : [workload]

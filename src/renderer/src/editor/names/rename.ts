@@ -1,8 +1,9 @@
 import { onScopeDispose, provide } from 'vue'
+import type { Problem } from '../../../../shared/errors.ts'
 import { MASK, renamedMask } from '../../../../shared/task/masking.ts'
 import { renameInThresholds } from '../checks/threshold-form.ts'
 import { codeFor, scriptText, type CodeForm, type ScriptHolder } from '../code/code-form.ts'
-import type { NamedForm } from './name-lists.ts'
+import { usedTwice, waitingRows, type NamedForm } from './name-lists.ts'
 import { RENAME } from '../fields/use-rename.ts'
 import { limitNames } from '../load/rate-limit-form.ts'
 import { replaceAwaited } from '../scenarios/scenario-form.ts'
@@ -61,12 +62,24 @@ export function settleNames(form: NamedForm): void {
   for (const row of rows.filter(({ usedAs }) => usedAs !== undefined)) follow(row, namingOf(form, row)!, true)
 }
 
+/** Reports each row that waits with its uses, because they would mix with those of another value. */
+export function mergingNames(form: NamedForm): Problem[] {
+  return waitingRows(form).flatMap(([row, path]) => {
+    const [naming, from, to] = [namingOf(form, row), knownName(row), typedName(row).trim()]
+    if (naming === null || [from, to].some((name) => !naming.isValid(name) || naming.isTaken(name))) return []
+    return naming.merges?.(from, to) === true ? usedTwice(path, to) : []
+  })
+}
+
 function follow(row: Renamed, naming: Naming, isFinal: boolean): void {
   const [from, to] = [row.usedAs!, typedName(row).trim() || (naming.fallback ?? '')]
   if (to !== from) {
     if (!naming.isValid(to) || naming.isTaken(to) || (!isFinal && naming.isInUse(to))) return
     // The uses of a name that another row has are those of that row.
-    if (naming.isValid(from) && !naming.isTaken(from)) naming.move(from, to)
+    if (naming.isValid(from) && !naming.isTaken(from)) {
+      if (naming.merges?.(from, to) === true) return
+      naming.move(from, to)
+    }
   }
   delete row.usedAs
 }

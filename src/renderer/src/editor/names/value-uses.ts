@@ -1,4 +1,5 @@
 import { isRecord } from '../../../../shared/records.ts'
+import { IN_QUOTES } from '../../../../shared/task/expressions/quotes.ts'
 import { parseTemplate } from '../../../../shared/task/expressions/template-text.ts'
 import { EXPRESSIONS } from '../../../../shared/task/masking.ts'
 
@@ -30,6 +31,11 @@ const SCOPES = {
 /** Their arguments are names of values. */
 const TAKES_NAMES = /^\s*(?:raw|json|base64(?:url)?|(?:hmac-)?(?:md5|sha\d+)(?:-\w+)?)\s/
 
+const QUOTE = String.raw`['"\x60]`
+const IN_CALL = String.raw`${IN_QUOTES}|\x60(?:[^\x60\\]|\\[^])*\x60|[^()'"\x60]`
+/** The arguments of a call, which may have further calls. */
+const ARGUMENTS = String.raw`(?:${IN_CALL}|\((?:${IN_CALL}|\((?:${IN_CALL})*\))*\))*`
+
 /** The texts in some parts of a form that a change would change. */
 export function usesIn(
   parts: readonly object[],
@@ -39,7 +45,8 @@ export function usesIn(
   function visit(holder: object, outer: string): void {
     for (const [field, value] of Object.entries(holder) as [string, unknown][]) {
       const isForEach = field === 'value' && Reflect.get(holder, 'kind') === 'forEach'
-      const key = isForEach ? 'subject' : Array.isArray(holder) || outer === 'modules' ? outer : field
+      const isModule = outer === 'modules' && typeof value === 'string'
+      const key = isForEach ? 'subject' : Array.isArray(holder) || isModule ? outer : field
       if (WITHOUT_USES.has(key)) continue
       if (isRecord(value) || Array.isArray(value)) visit(value, key)
       if (typeof value !== 'string') continue
@@ -64,10 +71,28 @@ function nameInCode(group: Group, name: string, before: string, after: string): 
 }
 
 function scriptChange(group: Group, name: string, isOnlyOne: boolean): Change {
-  const scopes = isOnlyOne ? `${SCOPES[group]}|variables` : SCOPES[group]
-  const call = String.raw`\bpm\.(?:${scopes})\.(?:get|has|set|unset)\(\s*['"\x60]`
-  const pattern = nameInCode(group, name, call, String.raw`['"\x60]\s*[,)]`)
-  return (text, _, to) => text.replace(pattern, () => to)
+  const dot = String.raw`\s*\??\.\s*`
+  const scope = String.raw`\bpm${dot}(?:${SCOPES[group]}${isOnlyOne ? '|variables' : ''})${dot}`
+  const older = SCOPES[group] === 'environment' ? String.raw`|\bpostman${dot}(?:get|set|clear)EnvironmentVariable` : ''
+  const call = String.raw`(?:${scope}(?:get|has|hasOwn|set|unset)${older})\(\s*${QUOTE}`
+  const all = String.raw`${scope}toObject\(\)`
+  const asText = [
+    nameInCode(group, name, call, String.raw`${QUOTE}\s*[,)]`),
+    nameInCode(group, name, String.raw`${all}\[${QUOTE}`, String.raw`${QUOTE}\]`),
+  ]
+  // `toObject` has neither `users.id` nor `draw.NAME`.
+  const hasProperty = SCOPES[group] !== 'iterationData' && !name.includes('-')
+  const property = new RegExp(String.raw`(${all})\.${RegExp.escape(name)}(?![\p{L}\p{N}_$])`, 'gu')
+  const filled = new RegExp(String.raw`(${scope}replaceIn\()(${ARGUMENTS})`, 'g')
+  const inBraces = nameInCode(group, name, String.raw`\{\{(?:\s*(?:_|step)\.)?`, String.raw`\s*\}\}`)
+  return (text, _, to) => {
+    if (!text.includes(name)) return text
+    const changed = asText
+      .reduce((code, pattern) => code.replace(pattern, () => to), text)
+      .replace(filled, (__, start: string, given: string) => start + given.replace(inBraces, () => to))
+    const access = to.includes('-') ? `['${to}']` : `.${to}`
+    return hasProperty ? changed.replace(property, (__, start: string) => start + access) : changed
+  }
 }
 
 /** Whether a name means something else without `step.` before it. */
@@ -107,6 +132,7 @@ function textChange(group: Group, name: string, isOnlyOne: boolean): Change {
   }
 
   return (text, key, to) => {
+    if (group === 'draw' && key === 'asText' && text === `draw.${name}`) return `draw.${to}`
     if (
       text === name &&
       (group === 'data' ? key === 'nextRow' || key === 'rowOf' : group === 'step' && key === 'asText')
