@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { TaskStore } from '../../src/main/backend/task-store.ts'
+import { msg } from '../../src/shared/messages/en/results.ts'
+import { texts } from '../../src/shared/messages/message.ts'
+import { viewOfNotStarted } from '../../src/shared/results/views/run-view.ts'
 import type { RunFilter } from '../../src/shared/results/views/run-filter.ts'
 import { openRunOf, pointOf, specOf, summaryOf } from './fixtures.ts'
 
@@ -143,6 +146,16 @@ export function describeTaskStore(name: string, open: () => Promise<StoreUnderTe
           reason: 'the node died',
         })
         expect(await store.task(id)).toMatchObject({ status: 'aborted', reason: 'the node died' })
+      })
+
+      test('keep the message of a failed start, so that screens can translate it', async () => {
+        const { id } = await store.create(specOf())
+        for (const [i, reason] of [msg('verdict.starting'), 'only a text'].entries()) {
+          await store.change(id, { type: 'start', runId: `run${i}` })
+          await store.change(id, { type: 'failed', ...texts({ reason }) })
+          const { sentence } = viewOfNotStarted((await store.task(id))!, `run${i}`)
+          expect(sentence).toEqual(msg('verdict.not-started', { reason }))
+        }
       })
 
       test('keep the rates of their scenarios until the end of the run', async () => {

@@ -598,7 +598,7 @@ export type TaskStatus =
   | 'aborted'
 
 /** A stored task with its current state. */
-export interface Task {
+export interface Task extends Translatable {
   id: string
   spec: TaskSpec
   /** Set while a run executes a changed `spec`, as in an environment: what the user saved. The end puts it back. */

@@ -307,8 +307,9 @@ export type Row = Record<string, unknown>
 
 export function taskOf(row: Row): Task {
   const task = savedTaskOf(row)
-  if (typeof row['executed'] !== 'string' || !isLive(task.status)) return task
+  if (typeof row['executed'] !== 'string') return task
   const { spec, ...executed } = JSON.parse(row['executed']) as Partial<Task>
+  if (!isLive(task.status)) return { ...task, ...(executed.messages && { messages: executed.messages }) }
   return { ...task, ...executed, ...(spec && { spec: upgradeSavedTask(spec), savedSpec: task.spec }) }
 }
 
@@ -350,10 +351,10 @@ export function columnsOf(task: Task): Record<string, SQLInputValue> {
   }
 }
 
-/** The preparation of the run in progress, and what it executes if that is not the saved spec. */
-function executedOf({ spec, savedSpec, environment, preparation, wantedLoads }: Task): string | null {
-  if ((savedSpec ?? preparation ?? wantedLoads) === undefined) return null
-  return JSON.stringify({ spec: savedSpec && storedTask(spec), environment, preparation, wantedLoads })
+/** The preparation of the run in progress, and what it executes if that is not the saved spec; later, the message of its `reason`. */
+function executedOf({ spec, savedSpec, environment, preparation, wantedLoads, messages }: Task): string | null {
+  if ((savedSpec ?? preparation ?? wantedLoads ?? messages) === undefined) return null
+  return JSON.stringify({ spec: savedSpec && storedTask(spec), environment, preparation, wantedLoads, messages })
 }
 
 /** The records are rows of the settings table. */

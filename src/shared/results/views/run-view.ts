@@ -1,4 +1,5 @@
 import { msg } from '../../messages/en/results.ts'
+import { messageOfField } from '../../messages/message.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import { fixedServers } from '../../task/preparation.ts'
 import { isSingleRequest, rateUnit } from '../../task/steps/steps.ts'
@@ -184,7 +185,7 @@ export function viewOfNotStarted(task: Task, id: string): RunView {
     status: task.status === 'failed' ? 'failed' : 'aborted',
     ending: { outcome: cause, cause, warnings: [] },
     endedAt: task.updatedAt,
-    sentence: msg('verdict.not-started', { reason: task.reason ?? '' }),
+    sentence: msg('verdict.not-started', { reason: messageOfField(task, 'reason') ?? '' }),
   })
 }
 

@@ -68,10 +68,10 @@ function changeOf(task: Task, event: TaskEvent): Partial<Task> | null {
     case 'rate-changed':
       return rateChanged(task, event)
     case 'finished':
-      return end(task, 'finished', null)
+      return end(task, 'finished', { reason: null })
     case 'failed':
     case 'aborted':
-      return end(task, event.type, event.reason)
+      return end(task, event.type, event)
   }
 }
 
@@ -110,6 +110,7 @@ function start(
     status: 'pending-run',
     runId,
     reason: null,
+    ...(task.messages && { messages: {} }),
     ...noWantedRate(task),
     ...limit,
     ...workers,
@@ -185,10 +186,14 @@ function stop(task: Task): Partial<Task> | null {
   return task.status === 'pending-stop' ? null : { status: 'pending-stop' }
 }
 
-function end(task: Task, status: 'finished' | 'failed' | 'aborted', reason: string | null): Partial<Task> | null {
+function end(
+  task: Task,
+  status: 'finished' | 'failed' | 'aborted',
+  { reason, messages }: Pick<Task, 'reason' | 'messages'>,
+): Partial<Task> | null {
   if (task.status === status) return null
   requireLive(task, status)
-  return { status, reason, ...noWantedRate(task) }
+  return { status, reason, ...(messages && { messages }), ...noWantedRate(task) }
 }
 
 /** Throws AppError `conflict` if the run of the task has already ended. */
