@@ -37,15 +37,23 @@ async function choose(keep: 'mine' | 'theirs'): Promise<void> {
     :rest="t(edited.isComplete ? 'document.choose' : 'document.completeFirst')"
     data-testid="conflict"
   >
-    <AppButton v-if="edited.isComplete" small :disabled="!canCopy" data-testid="keep-theirs" @click="choose('theirs')">
-      {{ t('document.keepTheirs') }}
-    </AppButton>
-    <AppButton v-if="!edited.isComplete || edited.error" small data-testid="discard-mine" @click="edited.discard()">{{
-      t('document.discard')
-    }}</AppButton>
-    <AppButton small :disabled="!canCopy" data-testid="keep-mine" @click="choose('mine')">
-      {{ t('document.keepMine') }}
-    </AppButton>
+    <div class="answers">
+      <AppButton
+        v-if="edited.isComplete"
+        small
+        :disabled="!canCopy"
+        data-testid="keep-theirs"
+        @click="choose('theirs')"
+      >
+        {{ t('document.keepTheirs') }}
+      </AppButton>
+      <AppButton v-if="!edited.isComplete || edited.error" small data-testid="discard-mine" @click="edited.discard()">{{
+        t('document.discard')
+      }}</AppButton>
+      <AppButton small :disabled="!canCopy" data-testid="keep-mine" @click="choose('mine')">
+        {{ t('document.keepMine') }}
+      </AppButton>
+    </div>
   </BannerLine>
   <BannerLine
     v-else-if="edited.state === 'gone'"
@@ -82,5 +90,11 @@ async function choose(keep: 'mine' | 'theirs'): Promise<void> {
 }
 .choice :deep(p) {
   flex-basis: 260px;
+}
+.answers {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 8px;
+  margin-left: auto;
 }
 </style>
