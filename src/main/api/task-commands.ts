@@ -6,6 +6,7 @@ import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import { foreignCodeError } from '../../shared/task/running/foreign-code.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, isEnded } from '../../shared/results/outcome.ts'
+import { leftMasks } from '../../shared/task/secrets/left-masks.ts'
 import { masked, maskProblems, maskSpec, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { rateChangeOf } from '../../shared/task/scenarios/scenario-rates.ts'
@@ -99,6 +100,8 @@ function editCommands(
   const noted = (task: Task): Task => (secrets.note(task), task)
   const specOf = async (id: string, { spec, text, secretsOf }: TaskEdit, saved: Task | null): Promise<TaskSpec> => {
     const input = text === undefined ? spec : await readYaml(text, saved?.spec.name ?? id)
+    const left = text === undefined ? [] : leftMasks(input)
+    if (left.length > 0) throw invalidTask(left)
     return parsed(knownEnvironments, secrets.unmasked(id, input, saved?.spec ?? null, secretsOf))
   }
   const replace = async (saved: Task, spec: TaskSpec, over?: string): Promise<Task> => {

@@ -4,6 +4,7 @@ import { editedText } from './edit-text.ts'
 import { taskYaml } from '../../shared/task-text/task-yaml.ts'
 import { decodeText } from '../../shared/text-encoding.ts'
 import { mapScripts, unreadFileOf } from '../../shared/task/code-parts.ts'
+import { leftMasks } from '../../shared/task/secrets/left-masks.ts'
 import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { assignDefined, type Fields } from '../task-files/sources/task-source.ts'
@@ -104,6 +105,9 @@ export async function writeText(
     return { text, secrets, spec: (await readAgain(writing, path, text, secrets)).spec }
   }
   const fields = withoutMasks(written, former)
+  // Once they are moved to `env`, their problems would name another line.
+  const left = leftMasks(fields)
+  if (left.length > 0) throw invalid(path, left)
   // Only the whole task shows whether code reads a variable.
   const first = await read(fields)
   const moved = withoutSecretVars(fields, first.spec, former)

@@ -22,7 +22,7 @@ const CONDITIONS = new Set(['if', 'until', 'while'])
 const WITHOUT_VARIABLES = new Set(['name', 'vars', 'env', 'data', 'script', 'imported'])
 
 /** Calls `change` for each use of a variable, and writes the kind that it returns. */
-function mapVariables(task: Fields, change: (kind: VariableKind, name: string) => VariableKind): Fields {
+export function mapVariables(task: Fields, change: (kind: VariableKind, name: string) => VariableKind): Fields {
   const inExpression = (text: string): string =>
     text.replace(NAME, (_all, kind: VariableKind, name: string) => `${change(kind, name)}.${name}`)
   const inText = (text: string, field: string): string =>

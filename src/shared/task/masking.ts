@@ -45,24 +45,41 @@ export function maskUrl(url: string, spares = NOTHING): string {
 
 /** Masks secret parameters without parsing the text as a URL, so it also works for relative URLs and fragments. */
 function maskParameters(text: string, spares: IsVisible): string {
-  return maskPathParameters(text, spares).replace(
-    /(?<=[?&#])([^=?&#]+)=([^&#]+)/g,
-    (_, name: string, value: string) => `${name}=${maskNamed(name, value, spares)}`,
-  )
+  return mapParameters(text, [PATH_PARAMETER, PARAMETER], (value) => (spares(value) ? value : MASK))
 }
 
-/** Servlet containers put the session into the path: `/login;jsessionid=1A2B`. */
 function maskPathParameters(text: string, spares: IsVisible): string {
-  return text.replace(
-    /(?<=;)([\w.-]+)=([^;/?&#]+)/g,
-    (_, name: string, value: string) => `${name}=${maskNamed(name, value, spares)}`,
-  )
+  return mapParameters(text, [PATH_PARAMETER], (value) => (spares(value) ? value : MASK))
+}
+
+const PARAMETER = /(?<=[?&#])([^=?&#]+)=([^&#]+)/g
+/** Servlet containers put the session into the path: `/login;jsessionid=1A2B`. */
+const PATH_PARAMETER = /(?<=;)([\w.-]+)=([^;/?&#]+)/g
+const URL_PASSWORD = /(?<=^[^/]*\/\/[^:@/?#]*:)[^/?#]+(?=@)/
+
+/** Returns what takes the place of a secret value. */
+export type MapSecret = (value: string, name: string) => string
+
+function mapParameters(text: string, patterns: readonly RegExp[], map: MapSecret): string {
+  const inParameter = (whole: string, name: string, value: string): string =>
+    isSecretParameter(name) ? `${name}=${map(value, name)}` : whole
+  return patterns.reduce((result, pattern) => result.replace(pattern, inParameter), text)
+}
+
+/** Replaces the values that {@link maskUrl} masks. The rest stays as it is written, and need not be valid. */
+export function mapUrlSecrets(url: string, map: MapSecret): string {
+  const rest = url.includes('@') ? url.replace(URL_PASSWORD, (value) => map(value, '')) : url
+  return mapParameters(rest, [PATH_PARAMETER, PARAMETER], map)
 }
 
 /** Masks the value of a header whose name suggests a secret. */
 export function maskHeader(name: string, value: string, spares = NOTHING): string {
-  if (/^referer$/i.test(name)) return maskParameters(value, spares)
-  return isSecretHeader(name) && !spares(value) ? MASK : value
+  return mapHeaderSecrets(name, value, (secret) => (spares(secret) ? secret : MASK))
+}
+
+export function mapHeaderSecrets(name: string, value: string, map: MapSecret): string {
+  if (/^referer$/i.test(name)) return mapParameters(value, [PATH_PARAMETER, PARAMETER], map)
+  return isSecretHeader(name) ? map(value, name) : value
 }
 
 /** Masks the value of a variable or form field whose name suggests a secret. */
@@ -86,11 +103,11 @@ const JSON_LIST = /("([^"\\]{1,100})"\s*:\s*\[)((?:\s*"(?:[^"\\]|\\.)*",?)+)/g
 const JSON_TEXT = /"((?:[^"\\]|\\.)*)"/g
 
 /** Replaces the values of the fields with a secret name. A value in a JSON list has the name of the list. */
-function mapFields(body: string, isSecret: (name: string) => boolean, map: (value: string) => string): string {
+function mapFields(body: string, isSecret: (name: string) => boolean, map: MapSecret): string {
   const inField = (whole: string, head: string, name: string, value: string, end: string): string =>
-    isSecret(name) ? head + map(value) + end : whole
+    isSecret(name) ? head + map(value, name) + end : whole
   const inList = (whole: string, head: string, name: string, values: string): string =>
-    isSecret(name) ? head + values.replace(JSON_TEXT, (_, value: string) => `"${map(value)}"`) : whole
+    isSecret(name) ? head + values.replace(JSON_TEXT, (_, value: string) => `"${map(value, name)}"`) : whole
   return BODY_FIELDS.reduce((text, field) => text.replace(field, inField), body).replace(JSON_LIST, inList)
 }
 
@@ -98,9 +115,21 @@ function mapFields(body: string, isSecret: (name: string) => boolean, map: (valu
 export function maskBody(body: string, spares = NOTHING): string {
   const masked = (value: string): string => (spares(value) ? value : MASK)
   return mapFields(body, isSecretParameter, masked).replace(NUMERIC_FIELD, (whole, head: string, name: string) =>
-    // Other numbers stay, such as `max_tokens`.
-    isPasswordName(name) || /secret$/i.test(name) ? `${head}"${MASK}"` : whole,
+    isSecretNumber(name) ? `${head}"${MASK}"` : whole,
   )
+}
+
+/** Replaces the values that {@link maskBody} masks, in a body that may end within one of them. */
+export function mapBodySecrets(body: string, map: MapSecret): string {
+  const mapped = mapFields(`${body}"`, isSecretParameter, map).slice(0, -1)
+  return mapped.replace(NUMERIC_FIELD, (whole, head: string, name: string) =>
+    isSecretNumber(name) ? head + map(whole.slice(head.length), name) : whole,
+  )
+}
+
+/** Other numbers stay, such as `max_tokens`. */
+function isSecretNumber(name: string): boolean {
+  return isPasswordName(name) || /secret$/i.test(name)
 }
 
 const NUMERIC_FIELD = /("([^"\\]{1,100})"\s*:\s*)\d+(?=\s*[,}])/g

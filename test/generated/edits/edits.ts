@@ -13,9 +13,11 @@ export type Edit =
   /** Only in texts. */
   | { kind: 'comment' }
   | { kind: 'secret'; isNew: boolean }
+  /** Only in the forms of a task: a secret in the first request. */
+  | { kind: 'send'; in: 'header' | 'body' | 'url' }
   /** In a text, an open bracket or an unknown field. In the forms, a name that is used twice, or none. */
   | { kind: 'break'; isGrave: boolean }
-  /** Turns all that `break` has typed into variables. */
+  /** Turns all that `break` has typed into variables, and types the secrets of requests that a draft has left out. */
   | { kind: 'mend' }
 
 /** The fields that a document has from the start. */
@@ -25,6 +27,9 @@ export interface Forms {
   all: object
   variables: Pair[]
   secrets: Pair[]
+  /** Only a task has these. */
+  request?: { url: string; headers: Pair[]; method: string; body: string }
+  rename?: (row: Pair, name: string) => void
 }
 
 /** The name of the secret that a document has from the start. */
@@ -32,14 +37,16 @@ export const TOKEN = 'TOKEN'
 
 export const marker = (word: string, n: number): string => `${word}_${n}_`
 export const secret = (n: number): string => `hush${n}hush`
-export const markersIn = (text: string, word = '[a-z]+'): string[] => text.match(new RegExp(`${word}_\\d+_`, 'g')) ?? []
+/** The former name in the mask of a renamed secret is none. */
+export const markersIn = (text: string, word = '[a-z]+'): string[] =>
+  text.replace(/•••\(\w+\)/g, '').match(new RegExp(`${word}_\\d+_`, 'g')) ?? []
 export const secretsIn = (text: string): string[] => text.match(/hush\d+hush/g) ?? []
 export const secretName = (isNew: boolean, n: number): string => (isNew ? marker('key', n) : TOKEN)
 
 const variableName = (value: string): string => `v${/\d+/.exec(value)![0]}`
 
 /** Changes the forms in place, as their controls do. */
-export function editForms({ all, variables, secrets }: Forms, edit: Edit, n: number): void {
+export function editForms({ all, variables, secrets, request }: Forms, edit: Edit, n: number): void {
   switch (edit.kind) {
     case 'replace':
       return replaceIn(all as Record<string, unknown>, edit.field, n)
@@ -54,13 +61,22 @@ export function editForms({ all, variables, secrets }: Forms, edit: Edit, n: num
       const row = secrets.find((one) => one.name === name)
       return void (row === undefined ? secrets.push({ name, value: secret(n) }) : (row.value = secret(n)))
     }
+    case 'send':
+      return request && sendSecret(request, edit.in, secret(n))
     case 'break':
       return void variables.push({ name: edit.isGrave ? 'size' : '', value: marker('broken', n) })
     case 'mend':
       for (const row of variables) if (row.value.startsWith('broken')) row.name = variableName(row.value)
+      if (request) Object.assign(request, JSON.parse(JSON.stringify(request).replaceAll('•••', secret(n))))
       return
     case 'comment':
   }
+}
+
+function sendSecret(request: NonNullable<Forms['request']>, place: 'header' | 'body' | 'url', value: string): void {
+  if (place === 'header') request.headers = [{ name: 'X-Api-Key', value }]
+  else if (place === 'body') Object.assign(request, { method: 'POST', body: `{"password": "${value}"}` })
+  else request.url = request.url.replace(/\?.*|$/, `?access_token=${value}`)
 }
 
 function replaceIn(holder: Record<string, unknown>, field: Field, n: number): void {
@@ -91,6 +107,8 @@ export function editText(text: string, edit: Edit, n: number): string {
       if (known.test(text)) return text.replace(known, `$1 ${secret(n)}`)
       return (/^env:$/m.test(text) ? text : `${text}env:\n`).replace(/^env:$/m, `env:\n  ${name}: ${secret(n)}`)
     }
+    case 'send':
+      return text
     case 'break':
       return text.replace('\n', `\n${marker('broken', n)}: ${edit.isGrave ? '[' : 'true'}\n`)
     case 'mend':

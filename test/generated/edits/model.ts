@@ -6,6 +6,7 @@ import {
   commandOf,
   editForms,
   editText,
+  marker,
   markersIn,
   postmanEnvironmentOf,
   secret,
@@ -28,6 +29,8 @@ export type Step =
   | { do: 'api' | 'file'; edit: Edit }
   /** `leave` goes to another screen and back. `reopen` closes the tab and opens a new one. */
   | { do: 'look' | 'paste' | 'import' | 'undo' | 'redo' | 'discard' | 'reload' | 'reopen' | 'leave'; in: TabName }
+  /** Gives the last secret that was added another name. */
+  | { do: 'rename'; in: TabName }
   /** Saves happen only in `wait`, and events arrive only in `news`, so that they come in any order. */
   | { do: 'wait' | 'news' | 'deliver'; in: TabName }
   | { do: 'network'; in: TabName; is: Network }
@@ -57,6 +60,7 @@ export function sequences({ document, isFile }: Kind): fc.Arbitrary<Step[]> {
       [may.break ? 2 : 0, record({ kind: 'break', isGrave: fc.boolean() })],
       [may.break ? 2 : 0, record({ kind: 'mend' })],
     )
+  const send = record({ kind: 'send', in: fc.constantFrom('header', 'body', 'url') })
   const tab = fc.constantFrom('user', 'user', 'user again', 'colleague')
   const inTab = (action: string, more = {}) => record({ do: action, in: tab, ...more })
   const step = weighted<Step>(
@@ -65,6 +69,8 @@ export function sequences({ document, isFile }: Kind): fc.Arbitrary<Step[]> {
     [isTask ? 12 : 0, inTab('yaml', { edit: edit({ secret: true, break: true, comment: isFile }) })],
     [4, record({ do: 'api', edit: edit({}) })],
     [isFile ? 5 : 0, record({ do: 'file', edit: edit({ break: true, comment: isTask }) })],
+    [isTask ? 4 : 0, inTab('forms', { edit: send })],
+    [isTask ? 2 : 0, inTab('rename')],
     [isTask ? 2 : 0, inTab('paste')],
     [2, inTab('import')],
     [1, inTab('look')],
@@ -88,7 +94,7 @@ export function sequences({ document, isFile }: Kind): fc.Arbitrary<Step[]> {
   const interruption = weighted<Omit<Step, 'in'>>([2, typing], [1, record({ do: fc.constantFrom('undo', 'redo') })])
   const write = fc.constantFrom({ do: 'wait' }, { do: 'choose', side: 'mine' }, { do: 'choose', side: 'theirs' })
   const ending = fc.constantFrom({ do: 'reload' }, { do: 'network', is: 'fast' })
-  // Single steps would rarely line up to these two.
+  // Single steps would rarely line up to these.
   const conflict = fc
     .tuple(tab, fc.constantFrom('forms', isTask ? 'yaml' : 'forms'), field)
     .map(([name, view, one]) => {
@@ -105,7 +111,13 @@ export function sequences({ document, isFile }: Kind): fc.Arbitrary<Step[]> {
       const slow = [{ do: 'network', is: 'slow-answers' }, action, ...Array(delivered).fill({ do: 'deliver' })]
       return [first, ...slow, second, last].map((one) => ({ ...one, in: name }))
     })
-  const part = weighted<Step[]>([12, fc.tuple(step)], [1, conflict], [1, duringWrite])
+  const savedSecrets = fc.tuple(tab, send).map(([name, sent]) => {
+    const type = (one: object) => ({ do: 'forms', edit: one })
+    const saved = [type({ kind: 'secret', isNew: true }), type(sent as Edit), { do: 'wait' }]
+    const unsaved = [type({ kind: 'break', isGrave: true }), { do: 'rename' }, { do: 'reload' }]
+    return [...saved, ...unsaved, type({ kind: 'mend' }), { do: 'wait' }].map((one) => ({ ...one, in: name }))
+  })
+  const part = weighted<Step[]>([12, fc.tuple(step)], [1, conflict], [1, duringWrite], [isTask ? 1 : 0, savedSecrets])
   return fc.array(part, { minLength: 1, maxLength: 20, size: 'max' }).map((parts) => parts.flat())
 }
 
@@ -134,6 +146,8 @@ export class Model {
   readonly #onceRemoved = new Map<string, Set<string>>()
   /** The values that were typed for a secret that is stored. The store must have one of them while it has the name. */
   readonly #storedSecrets = new Map<string, string[]>()
+  /** The values of stored secrets by the names that they were given since. */
+  readonly #renamed = new Map<string, string>()
   #id = ''
   #edits = 0
 
@@ -168,6 +182,8 @@ export class Model {
       case 'forms':
       case 'yaml':
         return this.#type(tab, step.do, step.edit)
+      case 'rename':
+        return this.#rename(tab)
       case 'paste':
       case 'import':
         return this.#import(tab, step.do)
@@ -236,6 +252,21 @@ export class Model {
     const value = secret(n)
     secrets.set(secretName(edit.isNew, n), value)
     if (!edit.isNew) this.#storedSecrets.get(TOKEN)?.push(value)
+  }
+
+  async #rename({ name, page, screen, secrets }: Tab): Promise<void> {
+    screen.show('forms')
+    await page.settle()
+    const forms = screen.forms()
+    const row = forms?.secrets.findLast((one) => markersIn(one.name, 'key').length > 0)
+    if (row === undefined) return
+    const [from, to] = [row.name, marker('key', ++this.#edits)]
+    const value = this.#renamed.get(from) ?? this.#storedSecrets.get(from)?.[0]
+    // A tab that has not heard the answer to its write takes the secret for unsaved, and asks for it after a reload.
+    if (value !== undefined && row.value !== '' && page.network === 'fast') this.#renamed.set(to, value)
+    forms!.rename!(row, to)
+    secrets.delete(from)
+    this.#noteEdit(name, from, to)
   }
 
   /** Notes what is new in a text as typed, and what is gone as replaced. */
@@ -358,6 +389,7 @@ export class Model {
     ]
     const drafts = storages.map(({ text }) => text).join()
     this.#require(secretsIn(drafts), `is in the storage of the browser after ${step}`)
+    this.#require((stored.document + stored.copies + stored.secrets).match(/•••/g) ?? [], `is stored after ${step}`)
     const unstored = missingIn(stored.document + stored.copies, this.#expected())
     const open = (): string => tabs.map(({ screen }) => screen.markers().join() + screen.undoList()).join()
     const undrafted = missingIn(drafts, unstored)
@@ -382,6 +414,9 @@ export class Model {
     for (const { secrets } of this.#tabs.values())
       for (const [name, value] of secrets)
         if (name !== TOKEN && stored.secrets.includes(value)) this.#storedSecrets.set(name, [value])
+    for (const [name, value] of this.#renamed)
+      if (stored.secrets.includes(`"${name}"`) && !stored.secrets.includes(`"${name}":"${value}"`))
+        this.#require([name], `has lost its value by the rename, after ${step}`)
     for (const [name, values] of this.#storedSecrets) {
       if (!this.#hasName(stored, name)) this.#storedSecrets.delete(name)
       else if (!values.some((one) => stored.secrets.includes(one)))

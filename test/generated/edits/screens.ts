@@ -16,6 +16,7 @@ import { usePaste } from '../../../src/renderer/src/composables/use-paste.ts'
 import type { Draft } from '../../../src/renderer/src/editor/draft/draft.ts'
 import type { TaskValue } from '../../../src/renderer/src/editor/draft/task-value.ts'
 import EditorView from '../../../src/renderer/src/editor/EditorView.vue'
+import { rename, settleNames } from '../../../src/renderer/src/editor/names/rename.ts'
 import YamlView from '../../../src/renderer/src/editor/YamlView.vue'
 import EnvironmentForm from '../../../src/renderer/src/environments/EnvironmentForm.vue'
 import EnvironmentsView from '../../../src/renderer/src/environments/EnvironmentsView.vue'
@@ -148,7 +149,14 @@ function taskView(id: string): Mounted {
     show: (view) => void (draft().page = view === 'yaml' ? 'yaml' : 'request'),
     forms() {
       const { name, steps, vars, env } = toRefs(draft().form)
-      return isOpen() ? { all: reactive({ name, steps, vars, env }), variables: vars.value, secrets: env.value } : null
+      if (!isOpen()) return null
+      return {
+        all: reactive({ name, steps, vars, env }),
+        variables: vars.value,
+        secrets: env.value,
+        request: steps.value[0]!.request,
+        rename: (row, typed) => (rename(draft().form, row, typed), settleNames(draft().form)),
+      }
     },
     text: () => (isOpen() && draft().page === 'yaml' ? yaml!.edit.text : null),
     type: (text) => void (yaml!.edit.text = text),

@@ -6,6 +6,7 @@ import { addAccounts } from '../../../src/renderer/src/editor/data/typed-rows.ts
 import { formWithoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft/form-secrets.ts'
 import { upgradeDraft } from '../../../src/renderer/src/editor/draft/upgrade-draft.ts'
 import { specInput, taskForm } from '../../../src/renderer/src/editor/draft/task-form.ts'
+import { maskProblems, unmasked } from '../../../src/shared/task/secrets/mask-spec.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const load = { connections: 1, duration: '1s' }
@@ -40,13 +41,37 @@ test.each([
   expect(withSecrets(draft, form)).toEqual(form)
 })
 
-test('a draft asks for a secret file that has replaced the saved one', async () => {
+test('a secret file that has replaced the saved one does not get its values', async () => {
   const [form, saved] = [withUsers(['name']), withUsers(['name'])]
   await attachFiles(form.data, [new File(['name\nZoe\nMax\n'], 'u.csv')], {})
   const reloaded = withSecrets(formWithoutSecrets(form, saved), saved)
-  expect(reloaded.data).toMatchObject([{ content: null, rows: 0 }])
-  expect(waitingProblems(reloaded)).toMatchObject([{ hint: 'Add the file again.' }])
+  const sent = unmasked(specInput(reloaded), requireTaskSpec(specInput(saved)))
+  expect(maskProblems(requireTaskSpec(sent))).toMatchObject([{ path: 'data.u' }])
 })
+
+test.each([
+  ['cy', 'cy'],
+  ['cy,c,hush,hush', 'cy,c,•••?,•••?'],
+  ['cy,chush-1', 'cy,•••?'],
+  ['cy;c;hush', '•••?'],
+])('a draft keeps the unfinished row %j as %j', (typed, kept) => {
+  const form = taskForm(requireTaskSpec({ load, steps }))
+  addAccounts(form.data, 'name,role,password\nann,a,hush-1\n')
+  form.data[0].typed = { text: `name,role,password\nann,b,•••\n${typed}`, problem: { path: '', message: '' } }
+  expect(formWithoutSecrets(form).data[0].typed.text).toBe(`name,role,password\nann,b,•••\n${kept}`)
+})
+
+test.each(['{"password": "hidden', '{"password": 1234567}', 'a=1&client_secret=hidden', '<token>hidden</token>'])(
+  'a draft leaves out the secret of the body %s, and a renamed step gets it back',
+  (body) => {
+    const own = [{ ...steps[0], name: 'old', request: { method: 'POST', url: 'http://shop.test/?sig=hidden', body } }]
+    const [form, saved] = [1, 2].map(() => taskForm(requireTaskSpec({ load, steps: own })))
+    form.steps[0].name = 'new'
+    const draft = formWithoutSecrets(form, saved)
+    expect(JSON.stringify(draft)).not.toMatch(/hidden|1234567/)
+    expect(withSecrets(draft, saved)).toEqual(form)
+  },
+)
 
 test('typed accounts that were never saved lose only their passwords', () => {
   const [form, saved] = [1, 2].map(() => taskForm(requireTaskSpec({ load, steps })))

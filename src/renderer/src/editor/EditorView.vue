@@ -326,7 +326,7 @@ async function drop(event: DragEvent): Promise<void> {
     <DocumentBanner
       v-if="draft.document"
       :edited="draft.document"
-      :name="draft.path ?? (draft.form.name || t('editor.task'))"
+      :name="draft.changedPath ?? (draft.form.name || t('editor.task'))"
       :is-unreadable="broken.length > 0"
     />
     <BrokenFiles :files="broken" />

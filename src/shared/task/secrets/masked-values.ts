@@ -27,9 +27,11 @@ function formerName(value: unknown): string | undefined {
   return typeof value === 'string' && value.startsWith(`${MASK}(`) ? /\(([\w-]+)\)$/.exec(value)?.[1] : undefined
 }
 
-/** Returns the paths of the masked values. @param at the path of `values` in the task. */
+/** Returns the paths of the masked values, also of those that have a mask in each line. @param at the path of `values` in the task. */
 export function masksIn(values: Plain, at: string): string[] {
-  return Object.entries(values).flatMap(([name, value]) => (isMask(value) ? [`${at}.${name}`] : []))
+  return Object.entries(values).flatMap(([name, value]) =>
+    isMask(value) || String(value).includes(MASK) ? [`${at}.${name}`] : [],
+  )
 }
 
 export function objectOf(value: unknown): Plain | null {

@@ -43,6 +43,47 @@ export function maskColumns(data: DataSpec): DataSpec {
   return { ...data, content: written(data, rows) }
 }
 
+/** In a draft, stands for a value that was typed. Unlike `MASK`, it never gets the value of a stored row. */
+const TYPED_MASK = `${MASK}?`
+
+/** The rows for a draft. @param saved the data of the stored task, as far as the editor knows them. */
+export function maskEditedColumns(data: DataSpec, saved: readonly DataSpec[]): string {
+  const known = saved.filter(({ secret = [] }) => secret.length > 0).flatMap(rowsOf)
+  const savedRows = new Set(known.map((row) => JSON.stringify(row)))
+  const rows = rowsOf(data).map((row): Row => {
+    const mask = known.length === 0 || savedRows.has(JSON.stringify(row)) ? MASK : TYPED_MASK
+    return row.map(([name, value]) => [name, isIn(data.secret ?? [], name) ? maskedCell(value, mask) : value])
+  })
+  return written(data, rows)
+}
+
+function maskedCell<Value>(value: Value, mask: string): Value | string {
+  return value === '' || value === MASK ? value : mask
+}
+
+/**
+ * Masks a text of CSV rows that have too few or too many cells. Null if its columns cannot be told.
+ * @param data the rows before they became unreadable.
+ */
+export function maskUnreadRows(text: string, data: DataSpec): string | null {
+  const { secret = [], delimiter = ',' } = data
+  const { rows, unclosed } = parseCsv(text, delimiter)
+  const [names = [], ...lines] = rows
+  const first = names.findIndex((name) => isIn(secret, name))
+  if (data.jsonl !== undefined || unclosed !== -1 || first === -1) return null
+  if (names.join() !== parseCsv(data.content ?? '', delimiter).rows[0]?.join()) return null
+  const values = secretValues(data).filter((value) => value !== '')
+  const isSecret = (cell: string, i: number, { length }: readonly string[]): boolean =>
+    isIn(secret, names[i] ?? '') ||
+    (length > names.length && i > first) ||
+    // A delimiter that is missing, or is another one, has joined two cells.
+    (length < names.length && (/[\t,;|]/.test(cell) || values.some((value) => cell.includes(value))))
+  const masked = lines.map((cells) =>
+    cells.map((cell, i) => (isSecret(cell, i, cells) ? maskedCell(cell, TYPED_MASK) : cell)),
+  )
+  return writeCsv([names, ...masked], delimiter).slice(0, text.endsWith('\n') ? undefined : -1)
+}
+
 /** Replaces each mask by the value from the stored row whose other columns match. Rows can be added and removed. */
 export function unmaskColumns(given: Partial<DataSpec>, stored: readonly DataSpec[]): Partial<DataSpec> {
   const rows = rowsOf(given)
@@ -74,7 +115,9 @@ function withStoredValues(rows: readonly Row[], data: DataSpec): Row[] | null {
 export function maskedColumns(data: Partial<DataSpec>): string[] {
   if (!hasMaskedRows(data)) return []
   const cells = rowsOf(data).flat()
-  return data.secret!.filter((column) => cells.some(([name, value]) => value === MASK && isIn([column], name)))
+  return data.secret!.filter((column) =>
+    cells.some(([name, value]) => (value === MASK || value === TYPED_MASK) && isIn([column], name)),
+  )
 }
 
 export function secretValues(data: DataSpec): string[] {

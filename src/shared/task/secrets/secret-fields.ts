@@ -74,7 +74,7 @@ export function unmaskedFields<T extends object>(group: SecretGroup, fields: T, 
 /** The names of the fields that are masked. */
 export function maskedFields(group: SecretGroup, fields: object): string[] {
   return secretFieldsIn(group, fields)
-    .filter(({ value, kind }) => value.includes(MASK) && value === kind.mask(value))
+    .filter(({ value }) => value.includes(MASK))
     .map(({ name }) => name)
 }
 

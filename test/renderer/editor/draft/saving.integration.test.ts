@@ -1,10 +1,12 @@
 import { createPinia, disposePinia } from 'pinia'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createApp, effectScope, nextTick } from 'vue'
+import { rewrite } from '../../../../src/renderer/src/editor/data/attached-files.ts'
 import { appendRow } from '../../../../src/renderer/src/editor/data/typed-rows.ts'
 import { createDraft } from '../../../../src/renderer/src/editor/draft/draft.ts'
 import { useOpenTasks } from '../../../../src/renderer/src/editor/draft/open-tasks.ts'
 import { createTypedText } from '../../../../src/renderer/src/editor/draft/typed-text.ts'
+import { rename, settleNames } from '../../../../src/renderer/src/editor/names/rename.ts'
 import { BRIDGE } from '../../../../src/renderer/src/stores/bridge.ts'
 import { hasDraft } from '../../../../src/renderer/src/stores/draft-key.ts'
 import { useTasks } from '../../../../src/renderer/src/stores/tasks.ts'
@@ -293,4 +295,139 @@ test.each([
   appendRow(draft.form.data[0], { city })
   await save()
   expect([files(), (await saved()).data.cities.content.trim().split(/\s+/)]).toEqual([names, ['city', 'Łódź', city]])
+})
+
+describe.each(['stored', 'file'])('the secrets in a draft of a %s task', (kind) => {
+  /** Sends the saved task to its server. */
+  const send = async ({ api, id, saved }) => api['task.tryOnce']({ id, spec: await saved() })
+
+  test.each([
+    ['one', ['AC']],
+    ['one to the name that another had', ['AX', 'BA']],
+    ['two that swap their names', ['AX', 'BA', 'XB']],
+  ])('keep the values that were typed and saved, after a rename of %s', async (_, renames) => {
+    const [task, { url, seen }] = [await setUp(kind), await serve()]
+    const first = await task.openTab()
+    const { form } = first.draft
+    form.env.push({ name: 'A', value: 'first-value' }, { name: 'B', value: 'second-value' })
+    first.draft.request.url = `${url}{{env.A}}/{{env.B}}`
+    await first.save()
+    first.draft.request.headers.push({ name: 'not valid', value: 'a' })
+    for (const [from, to] of renames) {
+      rename(
+        form,
+        form.env.find(({ name }) => name === from),
+        to,
+      )
+      settleNames(form)
+    }
+    const { draft, save } = await first.reload()
+    expect(draft.document.lacksSecrets).toBe(false)
+    draft.request.headers.pop()
+    expect(await save()).toBe(task.id)
+    await send(task)
+    expect(seen.map(({ path }) => path)).toEqual(['/first-value/second-value'])
+  })
+
+  function typeSecrets({ request }, url) {
+    const body = '{"password": "hush-3-hush", "client_secret": "hush-4-hush", "token": "{{uuid}}"}'
+    Object.assign(request, { method: 'POST', url: `${url}?access_token=hush-1-hush`, body })
+    request.headers.push({ name: 'Authorization', value: 'Bearer hush-2-hush' })
+  }
+
+  test('are asked for again if they were typed into a request or a variable', async () => {
+    const { openTab, network, storage } = await setUp(kind)
+    const first = await openTab()
+    typeSecrets(first.draft, 'http://127.0.0.1:9/')
+    first.draft.request.form.push({ name: 'password', value: 'hush-5-hush' })
+    first.draft.form.vars.push({ name: 'password', value: 'hush-6-hush' })
+    network.isUp = false
+    await first.save()
+    expect([...storage.values()].join()).not.toContain('hush')
+    network.isUp = true
+    const { draft, save } = await first.reload()
+    expect([draft.document.lacksSecrets, await save(), draft.request.body]).toEqual([
+      true,
+      null,
+      '{"password": "•••", "client_secret": "•••", "token": "{{uuid}}"}',
+    ])
+    const paths = ['vars.password', 'request.url', 'request.headers.Authorization', 'request.body']
+    expect(draft.problems.map(({ path }) => path)).toEqual(paths)
+  })
+
+  test('come back if they were saved, also into a text that was changed around them', async () => {
+    const [task, { url, seen }] = [await setUp(kind), await serve()]
+    const first = await task.openTab()
+    typeSecrets(first.draft, url)
+    first.draft.form.vars.push({ name: 'password', value: 'hush-5-hush' })
+    first.draft.request.headers.push({ name: 'x-own', value: '{{vars.password}}' })
+    await first.save()
+    const { request } = first.draft
+    Object.assign(request, { url: request.url.replace('?', 'b?'), body: request.body.replace('{', '{"n": 1, ') })
+    request.headers.push({ name: 'not valid', value: 'a' })
+    const { draft, save } = await (await first.reload()).reload()
+    expect([[...task.storage.values()].join().includes('hush'), draft.document.lacksSecrets]).toEqual([false, false])
+    draft.request.headers.pop()
+    expect([draft.problems, await save()]).toEqual([[], task.id])
+    await send(task)
+    expect(seen).toMatchObject([
+      { path: '/b?access_token=hush-1-hush', headers: { authorization: 'Bearer hush-2-hush', 'x-own': 'hush-5-hush' } },
+    ])
+    expect(JSON.parse(seen[0].body)).toMatchObject({ n: 1, password: 'hush-3-hush', client_secret: 'hush-4-hush' })
+  })
+
+  test('do not go to the server of the draft if they were changed meanwhile', async () => {
+    const { openTab, change } = await setUp(kind)
+    await change({ headers: { authorization: 'Bearer hush-1-hush' } })
+    const first = await openTab()
+    first.draft.request.url = 'http://127.0.0.2:9/'
+    first.draft.request.headers.push({ name: 'not valid', value: 'a' })
+    await change({ headers: { authorization: 'Bearer hush-2-hush' } })
+    expect((await first.reload()).draft.state).toBe('conflict')
+  })
+
+  test.each([
+    ['env:\n  PEM: |\n    hush\n    hush\n', 'env.PEM'],
+    ['headers:\n  Authorization: Bearer hush\n', 'headers.Authorization'],
+  ])('are asked for again at their line of the text %j', async (typed, path) => {
+    const { openTab, saved } = await setUp(kind)
+    const first = await openTab()
+    first.yaml.text += `${typed}tags: [`
+    const { draft, yaml, save } = await first.reload()
+    yaml.text = yaml.text.replace('tags: [', '')
+    expect(await save()).toBeNull()
+    const problems = yaml.error?.problems ?? draft.saveError?.problems ?? draft.problems
+    expect(problems).toMatchObject([{ path, message: expect.stringContaining('no value is stored') }])
+    expect(await saved()).not.toHaveProperty(path)
+  })
+})
+
+async function withAccounts() {
+  const task = await setUp()
+  task.write('accounts.csv', 'name,password,role\nann,hush-1,a\nbob,hush-2,b\n')
+  task.write('shop.yaml', `${SHOP}data:\n  accounts: { csv: accounts.csv, secret: [password] }\n`)
+  await task.scan()
+  return task
+}
+
+test('a draft keeps the cells of edited rows that are not secret, and no row gets its former secret', async () => {
+  const { openTab, storage, read } = await withAccounts()
+  const first = await openTab()
+  rewrite(first.draft.form.data[0], 'name,password,role\nann,•••,a\nbob,hush-3,b\ncy,hush-4,c\n')
+  const { draft, save } = await first.reload()
+  const [row] = draft.form.data
+  expect([...storage.values()].join()).not.toContain('hush')
+  expect([row.content, await save()]).toEqual(['name,password,role\nann,•••,a\nbob,•••?,b\ncy,•••?,c\n', null])
+  rewrite(row, row.content.replaceAll('•••?', 'again'))
+  await save()
+  expect(read('accounts.csv')).toBe('name,password,role\nann,hush-1,a\nbob,again,b\ncy,again,c\n')
+})
+
+test('a conflict in rows names their file', async () => {
+  const { openTab, write, scan } = await withAccounts()
+  const { draft, save } = await openTab()
+  appendRow(draft.form.data[0], { name: 'cy', password: 'new' })
+  write('accounts.csv', 'name,password,role\nann,hush-1,other\n')
+  await scan().then(save)
+  expect([draft.state, draft.changedPath]).toEqual(['conflict', 'accounts.csv'])
 })

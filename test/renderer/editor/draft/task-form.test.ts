@@ -203,7 +203,7 @@ test('sends the bytes of a file until another type of body is selected', () => {
   ).toMatchObject({ body: 'text' })
 })
 
-test('leaves secrets out of a draft in the browser, and restores them from the stored task', () => {
+test('leaves secrets out of a draft in the browser, which has masks for the stored ones', () => {
   const stored = taskForm(
     requireTaskSpec({
       load: { rate: 1, duration: '1s' },
@@ -213,7 +213,7 @@ test('leaves secrets out of a draft in the browser, and restores them from the s
   )
   const kept = formWithoutSecrets({ ...stored, transport: { ...stored.transport, key: 'PEM' } })
   expect(JSON.stringify(kept)).not.toMatch(/s3cret|PEM/)
-  expect(withSecrets(kept, stored).env).toEqual([{ name: 'TOKEN', value: 's3cret' }])
+  expect(withSecrets(kept, stored).env).toEqual([{ name: 'TOKEN', value: '•••' }])
 })
 
 test('leaves the secrets of the authentication out of a draft, but keeps references to them', () => {

@@ -24,6 +24,9 @@ test.each([
   'transport:\n  cert: |\n-----BEGIN PRIVATE KEY-----\ns3cr3t\ns3cr3t==\n-----END PRIVATE KEY-----',
   'request:\n  url: http://me:s3cr3t@shop.test/',
   'request:\n  headers:\n    Authorization: Bearer s3cr3t',
+  'request:\n  url: http://shop.test/?sig=s3cr3t&a=1',
+  'request:\n  headers:\n    X-Session-Hint: s3cr3t',
+  'request:\n  body: <password>s3cr3t</password>',
   'data:\n  users:\n    content: |\n      name,pw\n      a,s3cr3t\n    secret: [pw]',
   "after: |\n  pm.environment.set('password', 's3cr3t')",
 ])('a draft of %j has no secret, and the text of the task brings it back', (text) => {
@@ -35,6 +38,7 @@ test.each([
   '# a note\nname: [shop\nload: { rate: 5/s, duration: 60s\nthresholds:\n  - p95<200ms',
   'auth:\n  type: oauth2\n  tokenUrl: http://id.test:8080/token\n  clientSecret: ${SECRET}\nname: shop',
   "auth: { type: bearer, token: '{{token}}' }\nenv:\n  KEY: •••",
+  '{\n  "auth": { "type": "oauth2", "tokenUrl": "http://id.test/" },\n  "extract": { "code": "json $.code" }',
   'steps:\n  - name: login\n    auth: none\n    extract:\n      token: json $.token\n    request: { url: http://a.test/ }',
 ])('a draft of %j is the whole text', (text) => {
   expect(maskText(text)).toBe(text)

@@ -87,7 +87,7 @@ export function ownAuthInput(form: AuthForm | null): { auth?: Record<string, str
 
 /** Removes secrets. Masks and references to variables are not secret and stay. */
 export function withoutAuthSecrets(form: AuthForm): AuthForm {
-  const secrets = SECRETS.filter((name) => !form[name].includes('{{') && form[name] !== MASK)
+  const secrets = SECRETS.filter((name) => !form[name].includes('{{') && !form[name].startsWith(MASK))
   return { ...form, ...Object.fromEntries(secrets.map((name) => [name, ''])) }
 }
 

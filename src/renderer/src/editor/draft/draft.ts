@@ -43,7 +43,11 @@ export function createDraft() {
     return name === undefined ? task : (task?.scenarios?.[name] ?? null)
   })
   /** Shown at once. Only the store knows whether it has the values behind a mask. */
-  const refused = computed((): Problem[] => [...formProblems(form), ...(saving.saveError.value?.problems ?? [])])
+  const refused = computed((): Problem[] => [
+    ...formProblems(form),
+    ...problems.value.filter(({ messages }) => messages?.message?.key === 'mask.unknown'),
+    ...(saving.saveError.value?.problems ?? []),
+  ])
   const fields = createFieldProblems(problems, warnings, selection.taskPath, refused)
   /** Tells what is on the screen, for the steps of Undo. */
   const viewOf = shallowRef<() => unknown>()

@@ -4,6 +4,7 @@ import type { Input, TaskEdit } from '../../../../shared/contract/contract.ts'
 import { parseWrittenTask } from '../../../../shared/environments/written-task.ts'
 import { asAppError, inputError, type AppError, type Problem } from '../../../../shared/errors.ts'
 import { readYaml } from '../../../../shared/task-text/read-yaml.ts'
+import { isMask } from '../../../../shared/task/secrets/masked-values.ts'
 import type { Task, TaskSpec } from '../../../../shared/task/task.ts'
 import { type ScreenBridge } from '../../stores/bridge.ts'
 import { EditedDocument } from '../../stores/documents/document.ts'
@@ -12,10 +13,12 @@ import type { Base, Resolved, Saved, Stored } from '../../stores/documents/sourc
 import { draftKey } from '../../stores/draft-key.ts'
 import type { useEnvironments } from '../../stores/environments.ts'
 import type { useTasks } from '../../stores/tasks.ts'
-import { keepWaiting } from '../data/data-form.ts'
+import { keepWaiting, type DataRow } from '../data/data-form.ts'
+import type { Pair } from '../fields/pairs.ts'
 import { undecidedIn } from '../removals/removals.ts'
 import { formWithoutSecrets, withSecrets } from './form-secrets.ts'
-import { taskForm } from './task-form.ts'
+import { textsWithSavedSecrets } from './named-secrets.ts'
+import { taskForm, type TaskForm } from './task-form.ts'
 import { mergeForms } from './task-merge.ts'
 import type * as TaskText from './task-text.ts'
 import { parseForm, rebased, taskValue, type TaskValue } from './task-value.ts'
@@ -45,6 +48,7 @@ export class EditedTask {
   /** The text that was applied last, and the text of the task that it has become. */
   readonly applied = shallowRef<{ text: string; result: string } | null>(null)
   readonly #stores: TaskStores
+  readonly #ofDrafts = new WeakSet<TaskValue>()
 
   /** @param task null if it is new, or cannot be read. */
   constructor(stores: TaskStores, id: string | null, task: Task | null) {
@@ -61,11 +65,23 @@ export class EditedTask {
         merge: (base, mine, theirs) => this.#merge(base, mine, theirs),
         withoutSecrets: (value) => this.#withoutSecrets(value),
         withSecrets: (draft, stored) => this.#withSecrets(draft, stored),
-        storedTexts: ({ typed, wording }) => [typed?.from ?? '', wording ?? ''],
+        storedTexts: (value) => [
+          value.typed?.from ?? '',
+          value.wording ?? '',
+          ...textsWithSavedSecrets(value, this.document.base.written),
+        ],
         takeEarlierDraft: () => takeEarlierDraft(id, task),
       },
       task === null ? { value: taskValue(null), version: null } : this.#stored(task),
     )
+  }
+
+  /** The file that a conflict is about: one with rows, if only that has changed. Null unless the task has a file. */
+  get changedPath(): string | null {
+    const [before, theirs] = [this.document.base.value, this.document.theirs?.value]
+    const isChanged = (row: DataRow): boolean => before.data.some((one) => one.file === row.file && !isEqual(one, row))
+    const rows = theirs?.wording === before.wording ? theirs.data.find(isChanged) : undefined
+    return this.path.value && (rows?.file ?? this.path.value)
   }
 
   async #read(): Promise<Stored<TaskValue> | null> {
@@ -91,7 +107,7 @@ export class EditedTask {
   }
 
   #merge(base: TaskValue, mine: TaskValue, theirs: TaskValue): TaskValue | null {
-    const merged = mergeForms(base, mine, theirs)
+    const merged = mergeForms(base, mine, theirs, this.#ofDrafts.has(base))
     if (merged?.typed == null) return merged
     const from = this.#textOf(merged, theirs)
     const text = rebased(merged.typed, from)
@@ -204,7 +220,9 @@ export class EditedTask {
 
   #withoutSecrets(value: TaskValue): TaskValue {
     const typed = value.typed && { text: maskText(value.typed.text), from: maskText(value.typed.from) }
-    return { ...value, ...formWithoutSecrets(value, this.document.base.written), typed, wording: null }
+    const saved = this.document.base.written
+    const form = formWithoutSecrets(value, saved)
+    return { ...value, ...form, typed, wording: null, masksOf: masksOfDraft(value, form, saved) }
   }
 
   #withSecrets(draft: Partial<TaskValue>, stored: TaskValue): TaskValue {
@@ -212,8 +230,23 @@ export class EditedTask {
     const form = withSecrets(upgradeDraft(draft), stored)
     const value = { removed: [], ...form, typed: null, wording: stored.wording, masksOf }
     const known = typed === null ? '' : this.#textOf(value, stored)
-    return { ...value, typed: typed && { text: unmaskText(typed.text, known), from: unmaskText(typed.from, known) } }
+    const whole = {
+      ...value,
+      typed: typed && { text: unmaskText(typed.text, known), from: unmaskText(typed.from, known) },
+    }
+    this.#ofDrafts.add(whole)
+    return whole
   }
+}
+
+/**
+ * The version whose secrets the masks of a draft stand for. Those that the draft has added stand for the saved ones, also after
+ * Undo or an edit during a write, unless the forms have brought back a secret that is replaced or renamed there.
+ */
+function masksOfDraft(value: TaskValue, draft: TaskForm, saved: TaskValue): string | null {
+  const isSaved = (row: Pair): boolean => !isMask(row.value) || saved.env.some((one) => isEqual(one, row))
+  const hasAdded = draft.env.some((row, i) => isMask(row.value) && row.value !== value.env[i]!.value)
+  return hasAdded && value.env.every(isSaved) ? saved.masksOf : value.masksOf
 }
 
 /** The text that was typed while that of `sent` became the text `result`. */

@@ -55,6 +55,7 @@ export function createSaving(form: TaskValue, options: FormOptions) {
     document,
     id: computed(() => edited.value?.id.value ?? null),
     path: computed(() => edited.value?.path.value ?? null),
+    changedPath: computed(() => edited.value?.changedPath ?? null),
     appliedText: computed(() => edited.value?.applied.value ?? null),
     state: computed(() => document.value?.state ?? 'new'),
     /** Why the forms cannot be saved. The YAML view shows what is wrong with a text. */

@@ -13,11 +13,14 @@ import { maskText } from './text-secrets.ts'
 /** A login, the rows of a file, and a monitor with its login make sense only as one side has written them. */
 const WHOLES = ['auth', 'content', 'monitors']
 
-/** Merges the forms of a task. The typed text is mine, and the rest theirs. Null if the changes overlap. */
-export function mergeForms(base: TaskValue, mine: TaskValue, theirs: TaskValue): TaskValue | null {
+/**
+ * Merges the forms of a task. The typed text is mine, and the rest theirs. Null if the changes overlap.
+ * @param isOfDraft the base has got its secrets from `theirs`, so any of them may be new.
+ */
+export function mergeForms(base: TaskValue, mine: TaskValue, theirs: TaskValue, isOfDraft = false): TaskValue | null {
   const rest = { typed: null, wording: theirs.wording, masksOf: theirs.masksOf, removed: [] }
   const [o, a, b] = [base, mine, theirs].map((one) => withStepNames({ ...one, ...rest }))
-  if (movesSecret(base, mine, theirs)) return null
+  if (movesSecret(base, mine, theirs, isOfDraft)) return null
   const merged = mergeValues(o!, a!, b!, WHOLES)
   if (merged === null) return null
   const [before, own, other, result] = [o!, a!, b!, merged].map(withStepIndexes)
@@ -63,7 +66,7 @@ function workloadsOf(form: TaskForm): WorkloadForm[] {
 }
 
 /** Whether one side has a new secret, and the other has changed where it would go. Any mask of theirs may be new. */
-function movesSecret(base: TaskValue, mine: TaskValue, theirs: TaskValue): boolean {
+function movesSecret(base: TaskValue, mine: TaskValue, theirs: TaskValue, isOfDraft: boolean): boolean {
   const hasNewSecret = (side: TaskValue): boolean => !secretsOf(side).isSubsetOf(secretsOf(base))
   const { text = '', from = '' } = mine.typed ?? {}
   const isNew = (part: string): boolean => !from.includes(part)
@@ -71,7 +74,7 @@ function movesSecret(base: TaskValue, mine: TaskValue, theirs: TaskValue): boole
   const hasTypedSecret = partsLeftOut(text, maskText(text)).some(({ line }) => isNew(line))
   if (hasTypedSecret && !isEqual(specInput(base), specInput(theirs))) return true
   const hasTypedServer = (text.match(/:\/\/[^\s/]+/g) ?? []).some(isNew)
-  const mayHaveNewSecret = hasMask(specInput(theirs)) || hasNewSecret(theirs)
+  const mayHaveNewSecret = hasMask(specInput(theirs)) || (isOfDraft ? secretsOf(theirs).size > 0 : hasNewSecret(theirs))
   return (
     (hasNewSecret(mine) && hasMoved(base, theirs)) || (mayHaveNewSecret && (hasTypedServer || hasMoved(base, mine)))
   )

@@ -1,6 +1,7 @@
 import { parseWrittenTask } from '../../../../shared/environments/written-task.ts'
 import type { Environment } from '../../../../shared/environments/environment.ts'
 import type { Problem } from '../../../../shared/errors.ts'
+import { leftMasks } from '../../../../shared/task/secrets/left-masks.ts'
 import type { ParseResult, Task, TaskSpec } from '../../../../shared/task/task.ts'
 import { mergeTexts } from '../../stores/documents/merge.ts'
 import { waitingProblems } from '../data/data-form.ts'
@@ -31,9 +32,10 @@ export function taskValue(task: Task | null): TaskValue {
 }
 
 export function parseForm(form: TaskForm, environments: readonly Environment[]): ParseResult<TaskSpec> {
-  const problems = formProblems(form)
+  const input = specInput(form)
+  const problems = [...formProblems(form), ...leftMasks(input)]
   if (waitingProblems(form).length > 0) return { ok: false, problems, warnings: [] }
-  const parsed = parseWrittenTask(specInput(form), environments)
+  const parsed = parseWrittenTask(input, environments)
   if (problems.length === 0) return parsed
   const others = parsed.ok ? [] : parsed.problems.filter(({ path }) => problems.every((one) => one.path !== path))
   return { ok: false, problems: [...problems, ...others], warnings: [] }

@@ -1,12 +1,12 @@
 import { diffComm } from 'node-diff3'
-import { MASK } from '../../../../shared/task/masking.ts'
-import { isSecretName } from '../../../../shared/task/secret-names.ts'
+import { mapBodySecrets, mapUrlSecrets, MASK } from '../../../../shared/task/masking.ts'
+import { isSecretHeader, isSecretName } from '../../../../shared/task/secret-names.ts'
 import { secretLiterals } from '../../../../shared/task/secrets/code-secrets.ts'
 
 /** Keeps secrets out of the draft of a typed text. It need not be valid YAML, so this goes by lines, names and indentation. */
 
 /** Besides the names that are secret anywhere. A name in capitals is likely to be a variable of `env`. */
-const SECRET_KEY = /^(?:key|pfx|auth|env|(?:proxy-)?authorization|cookie|x-auth.*|.*-key)$/i
+const SECRET_KEY = /^(?:key|pfx|auth|env)$/i
 const VARIABLE = /^[A-Z][A-Z\d_]+$/
 const PUBLIC_KEY =
   /^(?:type|username|name|in|tokenUrl|clientId|scope|audience|credentialsIn|accessKeyId|region|service|domain|workstation)$/
@@ -39,12 +39,12 @@ export function maskText(text: string): string {
     if (block === 'text' || isOfKey)
       return NO_SECRET.test(rest) || /^[}\],\s]+$/.test(rest) ? start + rest : start + MASK
     if (isStray) return start + (NO_SECRET.test(rest) ? rest : rest.replace(/^([\w-]+\s+(?=\S))?.*/, `$1${MASK}`))
-    return start + maskAnywhere(block === 'plain' ? rest : maskFields(rest, block, isSecret))
+    return start + maskAnywhere(block === 'plain' ? rest : maskInRequest(maskFields(rest, block, isSecret)))
   })
 }
 
 function isSecretKey(name: string): boolean {
-  return !PUBLIC_KEY.test(name) && (isSecretName(name) || SECRET_KEY.test(name) || VARIABLE.test(name))
+  return !PUBLIC_KEY.test(name) && (isSecretHeader(name) || SECRET_KEY.test(name) || VARIABLE.test(name))
 }
 
 function blockOf(name: string, outer: Block, isSecret: (name: string) => boolean): Block {
@@ -84,6 +84,14 @@ function maskFields(line: string, outer: Block, isSecret: (name: string) => bool
     } else if (block === 'auth' && !line.slice(0, index).includes('{')) break
   }
   return masked + line.slice(end)
+}
+
+/** The parameters of a URL and the fields of a body. */
+function maskInRequest(line: string): string {
+  const mask = (value: string, name: string): string =>
+    PUBLIC_KEY.test(name) || name === 'secret' || NO_SECRET.test(value) || /\{\{|•••/.test(value) ? value : MASK
+  const masked = /\bextract["']?\s*:/.test(line) ? line : mapBodySecrets(line, mask)
+  return masked.replace(/\?[^\s"']+/g, (query) => mapUrlSecrets(query, mask))
 }
 
 /** Passwords in addresses, keys on one line, and secrets in code. */

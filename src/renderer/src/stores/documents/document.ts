@@ -56,6 +56,11 @@ export class EditedDocument<Value> {
     return this.#base.value
   }
 
+  /** The stored version that could not be merged. */
+  get theirs(): Stored<Value> | null {
+    return this.#theirs.value ?? null
+  }
+
   get state(): DocumentState {
     if (this.#theirs.value !== undefined) return this.#theirs.value === null ? 'gone' : 'conflict'
     if (this.#sent.value !== undefined) return 'saving'
