@@ -126,11 +126,21 @@ function mapRequest(request: RequestForm, at: string[], change: ChangeField): Re
     headers: mapHeaders(headers, at, change),
     form: mapRows(form, [...at, 'form'], change),
     parts: mapRows(parts, [...at, 'parts'], change),
-    body: inBody(body, 'body'),
+    body: change(body, [...at, 'body'], (text, map) => (isPlain(request) ? text : mapBodySecrets(text, map))),
     send: inBody(send, 'send'),
     message: inBody(message, 'message'),
     socketio: { ...socketio, auth: inBody(socketio.auth, 'connect'), emit: inBody(socketio.emit, 'emit') },
   }
+}
+
+const plainBodies = new WeakMap<RequestForm, string>()
+
+/** Whether a body has no field with a secret name. This is remembered, because each key that is pressed writes a draft. */
+function isPlain(request: RequestForm): boolean {
+  const { body } = request
+  if (plainBodies.get(request) !== body && mapBodySecrets(body, (value) => `${value} `) === body)
+    plainBodies.set(request, body)
+  return plainBodies.get(request) === body
 }
 
 function mapHeaders(rows: readonly Pair[], at: string[], change: ChangeField): Pair[] {
