@@ -160,7 +160,7 @@ beforeAll(() => {
     inFolder(root, 'npm', 'pack', '--silent', '--pack-destination', work.path).trim().split('\n').at(-1)!,
   )
   fromGit = installFromGit(join(work.path, 'from-git'))
-})
+}, 900_000)
 afterAll(async () => {
   await fromGit
   work.remove()
