@@ -56,6 +56,7 @@ const CAUSE_MEANINGS: Record<Cause, string> = {
   'stopped-by-other':
     '[another machine](cluster.md#how-a-run-is-cut-short) than the one that started the run stopped it',
   'endless-code': 'code did not return for 30 seconds',
+  'not-stored': 'only in the history: [the disk](results.md#a-damaged-store-or-a-full-disk) did not take the result',
   'could-not-run': 'no node could execute the run',
   'script-error-at-start': 'the init code of a virtual user threw an error',
   'script-aborted-at-start': 'it called `exec.test.abort()`',

@@ -230,6 +230,13 @@ export const BY_CAUSE: Record<Cause, Row> = {
     says: /by code on w2\. It did not return from buy:3/,
     rejects: 'cannot-start',
   },
+  'not-stored': {
+    ...untrusted,
+    fault: () => interrupted('not-stored'),
+    label: 'Aborted',
+    junit: ['error aborted'],
+    says: /could not be stored, because the disk was full/,
+  },
   'could-not-run': {
     ...notRun,
     task: { thresholds: [] },

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
+import { nullIf } from '../../shared/null-if.ts'
 import { serverGroups, serversOfRun } from '../../shared/compare/run-servers.ts'
 import { TrendBuilder, type Trend } from '../../shared/compare/trend.ts'
 import type { RunFilter } from '../../shared/results/views/run-filter.ts'
@@ -34,7 +35,7 @@ export async function readTrend(
   const runs = withinLimit(await tasks.runs({ ...task, environment, variant, limit })).reverse()
   const groups = serverGroups(runs.map(serversOfRun))
   for (const [index, run] of runs.entries()) {
-    const summary = await tasks.summary(run.id)
+    const summary = await tasks.summary(run.id).catch(nullIf('not-found'))
     if (summary !== null) builder.add({ summary, spec: null, tags: run.tags }, groups[index])
     await setImmediate()
   }

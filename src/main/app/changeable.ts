@@ -104,11 +104,10 @@ async function configured(
   { sources: given, dataDir, cipher }: ChangeableOptions,
   onNotice: (text: Text) => void,
 ): Promise<Configured> {
-  const { cluster, notices } = await readStoredCluster(
+  const { cluster } = await readStoredCluster(
     storePathOf(dataDir),
     secretsIn({ ...(dataDir === undefined ? {} : { dataDir }), ...(cipher === undefined ? {} : { cipher }) }),
   )
-  notices.forEach(onNotice)
   if (clusterChoice(given) !== null) return { config: resolveCluster(given), source: 'outside' }
   const ofSettings = resolveCluster(given, cluster)
   const withCode = { ...given, joined: joinCodePath(dataDir) }

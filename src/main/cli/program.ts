@@ -518,6 +518,7 @@ function addHistory(program: Command, _entries: Entries, done: (code: number) =>
     .option('--json', 'print JSON')
     .option('--limit <n>', 'number of runs, newest first', '20')
     .option('--environment <name>', 'only the runs in this environment')
+    .option('--delete', 'delete the run with this id for good')
     .option('--lang <language>', 'en or zh-CN')
   history
     .argument('[run]', 'show one run, or the levels of a search')

@@ -50,6 +50,7 @@ const CASE_OF_CAUSE: Record<Cause, TestCase | null> = {
   aborted: error('aborted'),
   'stopped-by-other': error('aborted'),
   'endless-code': error('aborted'),
+  'not-stored': error('aborted'),
   'could-not-run': error('could not run'),
   'script-error-at-start': error('could not run'),
   'script-aborted-at-start': error('could not run'),

@@ -178,6 +178,7 @@ export const runText = {
   'event.release-changed': { en: 'the cluster changed its release', 'zh-CN': '集群已切换版本' },
   'event.endless-code': { en: 'endless loop on {node}', 'zh-CN': '{node} 上出现死循环' },
   'event.cluster-lost': { en: '{node} lost its cluster', 'zh-CN': '{node} 与集群失去联系' },
+  'event.not-stored': { en: 'not stored from here on', 'zh-CN': '此后未能保存' },
   'event.no-node-left': { en: 'no node left after {node}', 'zh-CN': '{node} 之后已无节点' },
   'event.redis-disk': { en: 'Redis could not write to its disk', 'zh-CN': 'Redis 无法写入磁盘' },
   'event.cut-off': { en: '{node} could not reach Redis', 'zh-CN': '{node} 无法连接 Redis' },

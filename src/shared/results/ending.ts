@@ -57,6 +57,7 @@ export const CAUSES = {
   aborted: 'aborted',
   'stopped-by-other': 'aborted',
   'endless-code': 'aborted',
+  'not-stored': 'aborted',
   'could-not-run': 'could-not-run',
   'script-error-at-start': 'could-not-run',
   'script-aborted-at-start': 'could-not-run',

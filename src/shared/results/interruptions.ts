@@ -31,6 +31,8 @@ const KINDS = {
   'cluster-lost': 'stop-requested',
   /** The last node has left or was lost before the planned end. */
   'no-node-left': 'stop-requested',
+  /** The store of this machine has not taken the rest of the run. */
+  'not-stored': 'stop-requested',
   /** Results are lost, because Redis had no memory for them. */
   'redis-full': 'gap',
   /** A node has stopped sending, because Redis refused its heartbeats, or could not be reached. */

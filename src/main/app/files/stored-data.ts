@@ -1,4 +1,3 @@
-import type { Text } from '../../../shared/messages/message.ts'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Capabilities } from '../../../shared/contract/contract.ts'
@@ -51,12 +50,12 @@ export async function openTasks(dataDir: string | undefined): Promise<LocalTaskS
 /**
  * Reads the cluster settings of this machine. `cluster` is null for a single machine. It is also null if the store
  * cannot be read; that error is reported when the store is next opened. `allowedHosts` are the public hosts that the
- * user has allowed as targets, and `notices` are messages from the store.
+ * user has allowed as targets.
  */
 export async function readStoredCluster(
   storePath: string,
   secrets: SecretStore,
-): Promise<{ cluster: StoredCluster | null; allowedHosts: string[]; notices: Text[] }> {
+): Promise<{ cluster: StoredCluster | null; allowedHosts: string[] }> {
   try {
     const store = openSqliteTaskStore(storePath)
     try {
@@ -67,13 +66,12 @@ export async function readStoredCluster(
           ? { ...cluster, password: await secrets.get('redis-password'), secret: await secrets.get('cluster-secret') }
           : null,
         allowedHosts,
-        notices: store.notices(),
       }
     } finally {
       await store.close()
     }
   } catch {
-    return { cluster: null, allowedHosts: [], notices: [] }
+    return { cluster: null, allowedHosts: [] }
   }
 }
 

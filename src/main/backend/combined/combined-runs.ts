@@ -76,11 +76,11 @@ export class CombinedRuns {
 
   delete(id: string): Promise<void> {
     return this.#changes.run(async () => {
-      const [own, record] = [await this.#local.run(id), this.#records.get(id)]
+      const [own, record] = [await this.#local.runsEndingWith(id), this.#records.get(id)]
       const deletion = this.#cluster.deleteRun(id)
-      if (own === null) await deletion
+      if (own.length === 0) await deletion
       else await deletion.catch(record === null ? nullIf('not-found', 'store-unavailable') : nullIf('not-found'))
-      if (own === null || record !== null) this.#records.set(id, { deleted: true })
+      if (own.length === 0 || record !== null) this.#records.set(id, { deleted: true })
       await this.#local.deleteRun(id).catch(nullIf('not-found'))
     })
   }

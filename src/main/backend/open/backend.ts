@@ -67,7 +67,7 @@ export interface BackendOptions {
  */
 export async function openBackend(options: BackendOptions): Promise<Backend> {
   const clock = options.now === undefined ? {} : { now: options.now }
-  const { local, notices } = openStore(options.storePath, clock)
+  const { local, notices } = openStore(options, clock)
   try {
     return options.redis === undefined
       ? aloneWith(local, notices, clock)
@@ -166,9 +166,15 @@ async function inCluster(
   }
 }
 
-function openStore(path: string, clock: { now?: () => number }): { local: LocalTaskStore; notices: Text[] } {
+function openStore(
+  { storePath, redis }: BackendOptions,
+  clock: { now?: () => number },
+): { local: LocalTaskStore; notices: Text[] } {
   try {
-    return { local: openSqliteTaskStore(path, clock), notices: [] }
+    return {
+      local: openSqliteTaskStore(storePath, { ...clock, mustWrite: true, repairsOnlyAtStart: redis !== undefined }),
+      notices: [],
+    }
   } catch (error) {
     if (!(error instanceof AppError) || error.code !== 'store-unavailable') throw error
     return {

@@ -2,6 +2,7 @@ import { hashesIn, lightSpec, withLargeTexts } from '../../../shared/task/stored
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hashOf, RecentTexts } from '../large-texts.ts'
 import type { SqliteDatabase } from './database.ts'
+import { DamagedRecord } from './errors.ts'
 
 /** Stores each large text of a database's tasks and runs only once, and records which tasks and runs use it. */
 export class SqliteLargeTexts {
@@ -57,8 +58,14 @@ export class SqliteLargeTexts {
   }
 
   #read(hash: string): string | null {
-    const text =
-      (this.#database.get('SELECT text FROM large_texts WHERE hash = ?', hash)?.['text'] as string | undefined) ?? null
+    const [text = null] = this.#database.map(
+      'SELECT text FROM large_texts WHERE hash = ?',
+      (row) => {
+        if (typeof row['text'] !== 'string' || hashOf(row['text']) !== hash) throw new DamagedRecord()
+        return row['text']
+      },
+      hash,
+    )
     if (text !== null) this.#recent.add(hash, text)
     return text
   }

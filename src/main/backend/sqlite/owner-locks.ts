@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { isAlive, type Owner } from '../owner.ts'
-import { isLockError } from './database.ts'
+import { isLockError } from './errors.ts'
 
 /** Minimum age of a file before it is removed, ms. The process that has just created it may not have locked it yet. */
 const MIN_AGE_MS = 60_000

@@ -1,7 +1,8 @@
 import { setImmediate } from 'node:timers/promises'
 import { lightSpec } from '../../../shared/task/stored/large-texts.ts'
 import type { Task } from '../../../shared/task/task.ts'
-import { taskOf, type SqliteDatabase } from './database.ts'
+import type { SqliteDatabase } from './database.ts'
+import { taskOf } from './rows.ts'
 
 /** Maximum number of characters of specs that stay in memory. Further tasks are parsed each time. */
 const MAX_CHARACTERS = 2 ** 24
@@ -48,7 +49,7 @@ export class SqliteTaskList {
 
   #parse(ids: readonly string[]): ParsedTask[] {
     return this.#database.map(
-      'SELECT * FROM tasks WHERE deleted_at IS NULL AND id IN (SELECT value FROM json_each(?))',
+      'SELECT * FROM checked_tasks WHERE deleted_at IS NULL AND id IN (SELECT value FROM json_each(?))',
       (row): ParsedTask => {
         const task = taskOf(row)
         // Large parts are not always stored apart.

@@ -24,7 +24,12 @@ import {
   type Versions,
 } from '../task-store.ts'
 import { needsTask, storedRun, upgradeSummary } from '../../../shared/upgrade/run.ts'
-import { columnsOf, runOf, SqliteDatabase, syncRecordsIn, taskOf } from './database.ts'
+import { DamagedRuns } from './damaged-runs.ts'
+import { SqliteDatabase } from './database.ts'
+import { columnsOf, insertInto, jsonOfColumn, runOf, taskOf, textOf, type Row } from './rows.ts'
+import { SpareCopy } from './spare-copy.ts'
+import { syncRecordsIn } from './sync-records.ts'
+import { UnstoredRuns } from './unstored-runs.ts'
 import type { SavedState } from '../../../shared/changes/edition.ts'
 import { SqliteRunStates } from './run-states.ts'
 import { SqliteLargeTexts } from './large-texts.ts'
@@ -37,14 +42,27 @@ interface SqliteTaskStoreOptions {
   now?: () => number
   /** Records another process as the owner of new runs, without a lock file. Lets tests simulate several processes. */
   owner?: Owner
+  /** For a process that makes runs: if the file cannot be written, it works on a copy in memory. */
+  mustWrite?: boolean
+  /** For a node of a cluster, which must not be blocked by a repair once it has started. */
+  repairsOnlyAtStart?: boolean
 }
 
 /** Opens or creates the file. Throws AppError `store-unavailable`, or `cannot-start` for a file of a newer version. */
 export function openSqliteTaskStore(path: string, options: SqliteTaskStoreOptions = {}): LocalTaskStore {
   const now = options.now ?? Date.now
   const owner = options.owner ?? thisProcess(now())
-  const locks = new OwnerLocks(path, path === ':memory:' || options.owner !== undefined ? null : owner)
-  return new SqliteTaskStore(new SqliteDatabase(path, now), now, owner, locks)
+  const database = new SqliteDatabase(path, now)
+  try {
+    if (options.mustWrite === true) database.moveToMemoryIfUnwritable()
+    new SpareCopy(database).complete()
+  } catch (error) {
+    database.close()
+    throw error
+  }
+  if (options.repairsOnlyAtStart === true) database.postponeRepairs()
+  const locks = new OwnerLocks(path, database.isWritableFile && options.owner === undefined ? owner : null)
+  return new SqliteTaskStore(database, now, owner, locks)
 }
 
 /** Finds the few baselines among thousands of runs without parsing their JSON. */
@@ -56,6 +74,9 @@ class SqliteTaskStore implements LocalTaskStore {
   readonly #states: SqliteRunStates
   readonly #texts: SqliteLargeTexts
   readonly #list: SqliteTaskList
+  readonly #copy: SpareCopy
+  readonly #damaged = new DamagedRuns()
+  readonly #unstored: UnstoredRuns
   readonly #now: () => number
   readonly #owner: string
   readonly #locks: OwnerLocks
@@ -66,6 +87,8 @@ class SqliteTaskStore implements LocalTaskStore {
     this.#states = new SqliteRunStates(this.#database)
     this.#texts = new SqliteLargeTexts(database)
     this.#list = new SqliteTaskList(database)
+    this.#copy = new SpareCopy(database)
+    this.#unstored = new UnstoredRuns(database.path)
     this.#now = now
     this.#owner = JSON.stringify(owner)
     this.#locks = locks
@@ -76,18 +99,18 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 
   async task(id: string): Promise<Task | null> {
-    const row = this.#database.get('SELECT * FROM tasks WHERE id = ? AND deleted_at IS NULL', id)
-    return row === undefined ? null : mapSpecs(taskOf(row), (spec) => this.whole(spec))
+    const task = this.#task(id)
+    return task && mapSpecs(task, (spec) => this.whole(spec))
   }
 
   async create(spec: TaskSpec): Promise<Task> {
     const task = newTask(spec, this.#now())
-    this.#database.transaction(() => this.#insert(task))
+    this.#edit([task.id], () => this.#insert(task))
     return task
   }
 
   async update(id: string, spec: TaskSpec, versions?: Versions): Promise<Task> {
-    return this.#database.transaction(() => {
+    return this.#edit([id], () => {
       const task = updatedTask(this.#existing(id), spec, this.#now(), versions)
       this.#texts.release(id)
       const written = this.#write(task)
@@ -97,38 +120,32 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 
   async delete(id: string): Promise<void> {
-    this.#database.transaction(() => {
+    this.#edit([id], () => {
       idleTask(this.#existing(id), 'deleted')
-      this.#database.run('DELETE FROM tasks WHERE deleted_at < ?', this.#now() - BIN_MS)
       this.#database.run('UPDATE tasks SET deleted_at = ? WHERE id = ?', this.#now(), id)
-      this.#texts.tidy()
     })
+    this.#eraseDue()
   }
 
   async deleted(): Promise<Deleted[]> {
-    const all = this.#database.map('SELECT * FROM tasks WHERE deleted_at IS NOT NULL', (row) => ({
+    this.#eraseDue()
+    return this.#database.map('SELECT * FROM checked_tasks WHERE deleted_at IS NOT NULL', (row) => ({
       task: light(taskOf(row)),
       deletedAt: row['deleted_at'] as number,
     }))
-    const isDue = ({ deletedAt }: Deleted): boolean => deletedAt < this.#now() - BIN_MS
-    for (const { task } of all.filter(isDue)) await this.erase(task.id)
-    return all.filter((one) => !isDue(one))
   }
 
   async erase(id: string): Promise<void> {
-    this.#database.transaction(() => {
-      this.#database.run('DELETE FROM tasks WHERE id = ? AND deleted_at IS NOT NULL', id)
-      this.#texts.tidy()
-    })
+    this.#erase([id])
   }
 
   async restore(id: string): Promise<Task> {
-    this.#database.run('UPDATE tasks SET deleted_at = NULL WHERE id = ?', id)
+    this.#edit([id], () => this.#database.run('UPDATE tasks SET deleted_at = NULL WHERE id = ?', id))
     return this.#whole(this.#existing(id))
   }
 
   async putBack(task: Task): Promise<void> {
-    this.#database.transaction(() => {
+    this.#edit([task.id], () => {
       const row = this.#database.get('SELECT revision, deleted_at FROM tasks WHERE id = ?', task.id)
       if (row === undefined) this.#insert(task)
       else if (row['deleted_at'] === null && (row['revision'] as number) < task.revision) this.#write(task)
@@ -144,12 +161,11 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 
   async pending(): Promise<Task[]> {
-    return this.#database
-      .all(
-        `SELECT * FROM tasks WHERE status IN ('pending-run', 'pending-rate-change', 'pending-stop') AND deleted_at IS NULL AND owner = ? ORDER BY updated_at, id`,
-        this.#owner,
-      )
-      .map(taskOf)
+    return this.#database.map(
+      `SELECT * FROM checked_tasks WHERE status IN ('pending-run', 'pending-rate-change', 'pending-stop') AND deleted_at IS NULL AND owner = ? ORDER BY updated_at, id`,
+      taskOf,
+      this.#owner,
+    )
   }
 
   async whole(spec: TaskSpec): Promise<TaskSpec> {
@@ -160,20 +176,20 @@ class SqliteTaskStore implements LocalTaskStore {
     return filteredRuns(
       // Each combination of filters has its own SQL statement, because SQLite uses an index only for simple conditions.
       async ({ taskId, before = Number.MAX_SAFE_INTEGER, baseline, limit }) =>
-        this.#database.map(
-          `SELECT run FROM runs WHERE ${taskId === undefined ? '' : 'task_id = ? AND '}started_at < ? ${baseline ? IS_BASELINE : ''} ORDER BY started_at DESC, id DESC LIMIT ?`,
-          (row) => light(runOf(row)),
+        this.#database.first(
+          limit,
+          `SELECT id, run, run_sum FROM checked_runs WHERE ${taskId === undefined ? '' : 'task_id = ? AND '}started_at < ? ${baseline ? IS_BASELINE : ''} ORDER BY started_at DESC, id DESC`,
+          (row) => this.#damaged.skipping(row['id'] as string, () => light(runOf(row))),
           ...(taskId === undefined ? [] : [taskId]),
           before,
-          limit,
         ),
       filter,
     )
   }
 
   async run(id: string): Promise<Run | null> {
-    const row = this.#database.get('SELECT run FROM runs WHERE id = ?', id)
-    return row === undefined ? null : this.#whole(runOf(row))
+    const run = this.#run(id)
+    return run && this.#whole(run)
   }
 
   async runsEndingWith(ending: string): Promise<string[]> {
@@ -186,73 +202,47 @@ class SqliteTaskStore implements LocalTaskStore {
 
   async openRun(run: Run): Promise<void> {
     this.#database.transaction(() => {
-      this.#database.run(
-        'INSERT INTO runs (id, task_id, started_at, owner, run) VALUES (?, ?, ?, ?, ?) ON CONFLICT (id) DO NOTHING',
-        run.id,
-        run.taskId,
-        run.startedAt,
-        this.#lockedOwner(),
-        this.#written(run),
-      )
+      this.#addRun(run, this.#lockedOwner())
     })
   }
 
   async appendPoints(runId: string, points: Point[], events: RunEvent[], state?: SavedState): Promise<void> {
-    this.#states.write(runId, state, () => {
+    const append = (): void => {
       this.#append(runId, points, events)
       // Only once, because an update writes the whole row, with the state.
-      if (points.length > 0)
-        this.#database.run(
-          `UPDATE runs SET run = json_set(run, '$.status', 'running')
-           WHERE id = ? AND ended_at IS NULL AND run ->> '$.status' != 'running'`,
-          runId,
-        )
-    })
+      const isStarting = `SELECT 1 FROM runs WHERE id = ? AND ended_at IS NULL AND run ->> '$.status' != 'running'`
+      if (points.length > 0 && this.#database.get(isStarting, runId) !== undefined)
+        this.#writeRun({ ...this.#run(runId)!, status: 'running' })
+    }
+    this.#unstored.watch(runId, () => this.#states.write(runId, state, append))
   }
 
-  async points(runId: string, { afterMs, limit }: PointPage = { afterMs: -1, limit: -1 }): Promise<Point[]> {
-    return this.#database
-      .all('SELECT point FROM points WHERE run_id = ? AND at_ms > ? ORDER BY at_ms LIMIT ?', runId, afterMs, limit)
-      .map((row) => JSON.parse(row['point'] as string) as Point)
+  async points(runId: string, page: PointPage = { afterMs: -1, limit: Infinity }): Promise<Point[]> {
+    return this.#points(runId, page, (row) => jsonOfColumn(row, 'point') as Point)
   }
 
-  async writtenPoints(runId: string, { afterMs, limit }: PointPage): Promise<string> {
-    const row = this.#database.get(
-      `SELECT group_concat(point, ',' ORDER BY at_ms) AS points
-       FROM (SELECT at_ms, point FROM points WHERE run_id = ? AND at_ms > ? ORDER BY at_ms LIMIT ?)`,
-      runId,
-      afterMs,
-      limit,
-    )
-    return `[${(row!['points'] as string | null) ?? ''}]`
+  async writtenPoints(runId: string, page: PointPage): Promise<string> {
+    return `[${this.#points(runId, page, (row) => textOf(row, 'point')).join(',')}]`
   }
 
   async events(runId: string): Promise<RunEvent[]> {
-    return this.#database
-      .all('SELECT event FROM events WHERE run_id = ? ORDER BY id', runId)
-      .map((row) => JSON.parse(row['event'] as string) as RunEvent)
+    return this.#database.first(
+      Infinity,
+      'SELECT event FROM events WHERE run_id = ? ORDER BY id',
+      (row) => this.#damaged.skippingPart(runId, () => jsonOfColumn(row, 'event') as RunEvent),
+      runId,
+    )
   }
 
   async closeRun(runId: string, summary: Summary): Promise<void> {
-    this.#database.transaction(() => {
-      const row = this.#database.get('SELECT run FROM runs WHERE id = ?', runId)
-      if (row === undefined) throw unknownRun(runId)
-      this.#close(endedRun(runOf(row), summary), summary)
-    })
+    this.#unstored.watch(runId, () => this.#database.transaction(() => this.#close(runId, summary)))
   }
 
   async keepRun(run: Run, summary: Summary): Promise<boolean> {
     return this.#database.transaction(() => {
-      if (this.#database.get('SELECT id FROM runs WHERE id = ?', run.id) !== undefined) return false
-      this.#database.run(
-        'INSERT INTO runs (id, task_id, started_at, run) VALUES (?, ?, ?, ?)',
-        run.id,
-        run.taskId,
-        run.startedAt,
-        this.#written(run),
-      )
+      if (!this.#addRun(run, null)) return false
       this.#append(run.id, summary.points, summary.events)
-      this.#close(endedRun(runOf(this.#database.get('SELECT run FROM runs WHERE id = ?', run.id)!), summary), summary)
+      this.#close(run.id, summary)
       return true
     })
   }
@@ -263,19 +253,19 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 
   async summaryWithoutPoints(runId: string): Promise<SummaryWithoutPoints | null> {
-    const row = this.#database.get('SELECT summary FROM runs WHERE id = ? AND summary IS NOT NULL', runId)
+    const row = this.#database.get(
+      'SELECT summary, summary_sum FROM checked_runs WHERE id = ? AND summary IS NOT NULL',
+      runId,
+    )
     if (row === undefined) return null
-    const summary = JSON.parse(row['summary'] as string) as SummaryWithoutPoints
-    const run = needsTask(summary) ? this.#database.get('SELECT run FROM runs WHERE id = ?', runId) : undefined
-    return upgradeSummary(summary, run === undefined ? null : runOf(run).spec)
+    const summary = this.#damaged.requiring(runId, () => jsonOfColumn(row, 'summary') as SummaryWithoutPoints)
+    return upgradeSummary(summary, (needsTask(summary) ? this.#run(runId)?.spec : null) ?? null)
   }
 
   async annotateRun(id: string, notes: Parameters<LocalTaskStore['annotateRun']>[1]): Promise<Run> {
     return this.#database.transaction(() => {
-      const row = this.#database.get('SELECT run FROM runs WHERE id = ?', id)
-      if (row === undefined) throw unknownRun(id)
-      const run: Run = { ...runOf(row), ...notes }
-      this.#database.run('UPDATE runs SET run = ? WHERE id = ?', JSON.stringify(storedRun(run)), id)
+      const run: Run = { ...this.#existingRun(id), ...notes }
+      this.#writeRun(run)
       return this.#whole(run)
     })
   }
@@ -286,9 +276,11 @@ class SqliteTaskStore implements LocalTaskStore {
       if (row === undefined) throw unknownRun(id)
       if (row['ended_at'] === null) throw unfinishedRun()
       for (const table of ['points', 'events']) this.#database.run(`DELETE FROM ${table} WHERE run_id = ?`, id)
+      this.#database.run('DELETE FROM checksums WHERE owner = ?', id)
       this.#database.run('DELETE FROM runs WHERE id = ?', id)
       this.#texts.tidy()
     })
+    this.#damaged.forget(id)
   }
 
   async closeOrphans(): Promise<string[]> {
@@ -303,7 +295,12 @@ class SqliteTaskStore implements LocalTaskStore {
 
   async runsOfOthers(): ReturnType<LocalTaskStore['runsOfOthers']> {
     return this.#database
-      .map('SELECT run FROM runs WHERE ended_at IS NULL AND owner IS NOT ?', runOf, this.#owner)
+      .first(
+        Infinity,
+        'SELECT id, run, run_sum FROM checked_runs WHERE ended_at IS NULL AND owner IS NOT ?',
+        (row) => this.#damaged.skipping(row['id'] as string, () => runOf(row)),
+        this.#owner,
+      )
       .map((run) => ({ run, state: this.#states.read(run.id) }))
   }
 
@@ -319,20 +316,23 @@ class SqliteTaskStore implements LocalTaskStore {
 
   async setting(key: string): Promise<string | null> {
     return (
-      (this.#database.get('SELECT value FROM settings WHERE key = ?', key)?.['value'] as string | undefined) ?? null
+      this.#database.map('SELECT * FROM checked_settings WHERE key = ?', (row) => textOf(row, 'value'), key)[0] ?? null
     )
   }
 
   async setSetting(key: string, value: string): Promise<void> {
-    this.#database.run(
-      'INSERT INTO settings (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value',
-      key,
-      value,
+    this.#database.transaction(() =>
+      this.#database.run(
+        'INSERT OR REPLACE INTO settings (key, value) VALUES (?, ?)',
+        key,
+        this.#database.checked(key, 'value', value),
+      ),
     )
+    this.#copy.followSetting(key)
   }
 
   notices(): Text[] {
-    return [...this.#database.notices]
+    return [...this.#database.notices, ...this.#damaged.notices]
   }
 
   /** Removes this process as the owner of its open runs and tasks, so that another process can close them. */
@@ -350,6 +350,7 @@ class SqliteTaskStore implements LocalTaskStore {
   /** The owner to store with a run that starts. Its file is locked first, because others may check it at once. */
   #lockedOwner(): string {
     this.#locks.acquire()
+    this.#database.postponeRepairs()
     return this.#owner
   }
 
@@ -357,10 +358,48 @@ class SqliteTaskStore implements LocalTaskStore {
     return { ...holder, spec: this.#texts.whole(holder.spec) }
   }
 
-  /** The JSON to store for a new run, with secrets masked and large texts stored separately. */
-  #written(run: Run): string {
+  #run(id: string): Run | null {
+    const row = this.#database.get('SELECT run, run_sum FROM checked_runs WHERE id = ?', id)
+    return row === undefined ? null : this.#damaged.requiring(id, () => runOf(row))
+  }
+
+  #existingRun(id: string): Run {
+    const run = this.#run(id)
+    if (run === null) throw unknownRun(id)
+    return run
+  }
+
+  /** Stores a new run, with secrets masked and large texts stored separately. False if it exists already. */
+  #addRun(run: Run, owner: string | null): boolean {
+    if (this.#database.get('SELECT 1 FROM runs WHERE id = ?', run.id) !== undefined) return false
     const { spec, ...rest } = masked(run)
-    return JSON.stringify(storedRun({ ...rest, spec: this.#texts.keep(spec, run.id) }))
+    this.#database.run(
+      'INSERT INTO runs (id, task_id, started_at, owner, run) VALUES (?, ?, ?, ?, ?)',
+      run.id,
+      run.taskId,
+      run.startedAt,
+      owner,
+      this.#textOf({ ...rest, spec: this.#texts.keep(spec, run.id) }),
+    )
+    return true
+  }
+
+  #writeRun(run: Run): void {
+    this.#database.run('UPDATE runs SET run = ? WHERE id = ?', this.#textOf(run), run.id)
+  }
+
+  #textOf(run: Run): string {
+    return this.#database.checked(run.id, 'run', JSON.stringify(storedRun(run)))
+  }
+
+  #points<T>(runId: string, { afterMs, limit }: PointPage, read: (row: Row) => T): T[] {
+    return this.#database.first(
+      limit,
+      'SELECT point, point_sum FROM checked_points WHERE run_id = ? AND at_ms > ? ORDER BY at_ms',
+      (row) => this.#damaged.skippingPart(runId, () => read(row)),
+      runId,
+      afterMs,
+    )
   }
 
   #append(runId: string, points: Point[], events: RunEvent[]): void {
@@ -369,49 +408,80 @@ class SqliteTaskStore implements LocalTaskStore {
         'INSERT OR REPLACE INTO points (run_id, at_ms, point) VALUES (?, ?, ?)',
         runId,
         point.atMs,
-        JSON.stringify(point),
+        this.#database.checked(runId, point.atMs, JSON.stringify(point)),
       )
     for (const event of events)
       this.#database.run('INSERT INTO events (run_id, event) VALUES (?, ?)', runId, JSON.stringify(event))
   }
 
-  #close(run: Run, summary: Summary): void {
+  #close(id: string, summary: Summary): void {
+    const run = endedRun(this.#existingRun(id), summary)
     this.#database.run(
       'UPDATE runs SET run = ?, summary = ?, started_at = ?, ended_at = ?, state = NULL WHERE id = ?',
-      JSON.stringify(storedRun(run)),
-      JSON.stringify({ ...summary, points: [] }),
+      this.#textOf(run),
+      this.#database.checked(id, 'summary', JSON.stringify({ ...summary, points: [] })),
       run.startedAt,
       run.endedAt,
-      run.id,
+      id,
     )
-    this.#states.remove(run.id)
+    this.#states.remove(id)
+  }
+
+  #task(id: string): Task | null {
+    return this.#database.map('SELECT * FROM checked_tasks WHERE id = ? AND deleted_at IS NULL', taskOf, id)[0] ?? null
   }
 
   #existing(id: string): Task {
-    const row = this.#database.get('SELECT * FROM tasks WHERE id = ? AND deleted_at IS NULL', id)
-    return existingTask(id, row === undefined ? null : taskOf(row))
+    return existingTask(id, this.#task(id))
+  }
+
+  /** A transaction that changes what users have made of these tasks. */
+  #edit<T>(ids: readonly string[], step: () => T): T {
+    const value = this.#database.transaction(step)
+    this.#copy.followTasks(ids)
+    return value
+  }
+
+  #eraseDue(): void {
+    const due = this.#database.map(
+      'SELECT id FROM tasks WHERE deleted_at < ?',
+      ({ id }) => id as string,
+      this.#now() - BIN_MS,
+    )
+    if (due.length > 0) this.#erase(due)
+  }
+
+  #erase(ids: readonly string[]): void {
+    this.#edit(ids, () => {
+      for (const id of ids)
+        if (this.#database.run('DELETE FROM tasks WHERE id = ? AND deleted_at IS NOT NULL', id) > 0)
+          this.#database.run('DELETE FROM checksums WHERE owner = ?', id)
+      this.#texts.tidy()
+    })
   }
 
   #insert(task: Task): void {
     const columns = {
-      ...columnsOf(this.#light(task)),
+      ...this.#columnsOf(this.#light(task)),
       id: task.id,
       created_at: task.createdAt,
       owner: task.runId === null ? null : this.#lockedOwner(),
     }
-    const names = Object.keys(columns)
-    this.#database.run(
-      `INSERT INTO tasks (${names.join(', ')}) VALUES (${names.map(() => '?').join(', ')})`,
-      ...Object.values(columns),
-    )
+    this.#database.run(insertInto('tasks', columns), ...Object.values(columns))
   }
 
   #write(given: Task): Task {
     const task = this.#light(given)
-    const columns = columnsOf(task)
+    const columns = this.#columnsOf(task)
     const assignments = Object.keys(columns).map((name) => `${name} = ?`)
     this.#database.run(`UPDATE tasks SET ${assignments.join(', ')} WHERE id = ?`, ...Object.values(columns), task.id)
     return task
+  }
+
+  #columnsOf(task: Task): ReturnType<typeof columnsOf> {
+    const columns = columnsOf(task)
+    this.#database.checked(task.id, 'spec', columns['spec'] as string)
+    return columns
   }
 
   /** Stores the large texts of a task, and returns the rest. */

@@ -8,7 +8,17 @@ import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { extensionOf } from '../../../shared/task/request/file-type.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { exportComparison, exportComparisonMarkdown, exportFormat, exportRun } from '../../report/exports.ts'
-import { END_OF_ID, findRun, readRuns, resultTexts, withStore, type StoreFlags, type TextOf } from '../input/stored.ts'
+import {
+  END_OF_ID,
+  findRun,
+  findRunId,
+  readRuns,
+  resultTexts,
+  withAccess,
+  withStore,
+  type StoreFlags,
+  type TextOf,
+} from '../input/stored.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
@@ -27,9 +37,21 @@ import { runLine, searchLine } from '../output/history-lines.ts'
 /** `stampede history`: lists the stored runs, newest first, or prints the summary of one run or search. */
 export async function history(
   id: string | undefined,
-  flags: StoreFlags & { limit: string; lang?: string },
+  flags: StoreFlags & { limit: string; lang?: string; delete?: boolean },
 ): Promise<number> {
+  if (flags.delete === true) return deleteRun(id, flags)
   return id === undefined ? listRuns(flags) : showRun(id, flags).catch((error: unknown) => showSearch(id, flags, error))
+}
+
+async function deleteRun(ending: string | undefined, flags: StoreFlags): Promise<number> {
+  if (ending === undefined || !END_OF_ID.test(ending))
+    throw new AppError('bad-input', '--delete needs the id of a run.', { hint: 'List all runs with: stampede history' })
+  return withAccess(flags, async ({ store }) => {
+    const id = await findRunId(store, ending)
+    await store.deleteRun(id)
+    process.stdout.write(flags.json === true ? `${JSON.stringify({ id })}\n` : `Deleted run ${id}.\n`)
+    return 0
+  })
 }
 
 async function listRuns(flags: StoreFlags & { limit: string }): Promise<number> {

@@ -9,6 +9,7 @@ import {
 import { fixedServers } from '../../../shared/task/preparation.ts'
 import type { Api } from '../../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'
+import { nullIf } from '../../../shared/null-if.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { parseSummary } from '../../../shared/result-files/summary-schema.ts'
@@ -140,10 +141,10 @@ async function hostsOfSettings({ dataDir }: StoreFlags): Promise<string[]> {
 async function withLocal<T>(flags: StoreFlags, use: (store: LocalStore) => Promise<T>): Promise<T> {
   const { openTasks } = await import('../../app/files/stored-data.ts')
   const store = await openTasks(flags.dataDir)
-  store.notices().forEach(warn)
   try {
     return await use(store)
   } finally {
+    store.notices().forEach(warn)
     await store.close()
   }
 }
@@ -181,6 +182,11 @@ export async function findRun(store: RunFinder, wanted: string): Promise<Run> {
   const id = END_OF_ID.test(wanted) ? ((await byId()) ?? (await byName())) : ((await byName()) ?? (await byId()))
   const run = id === null ? null : await store.run(id)
   return run ?? onlyOne<Run>([], wanted, { idOf: (one) => one.id, names: () => [], ...RUN })
+}
+
+/** Finds the id of a run without reading the run, which may be damaged. */
+export async function findRunId(store: RunFinder, ending: string): Promise<string> {
+  return onlyOne(await store.runsEndingWith(ending), ending, { idOf: (id) => id, names: () => [], ...RUN })
 }
 
 async function newestOf(store: RunFinder, taskName: string): Promise<Run | null> {
@@ -318,11 +324,15 @@ export async function readBaseline(
   if (wanted !== 'last') return ofVariant(ofEnvironment(await readRun(wanted, store), environment), variant)
   const { same, newest } = await earlierRuns(store, { taskName, environment, variant }, own)
   const last = same ?? newest
+  const baseline = last === undefined ? null : await readRun(last.id, store).catch(nullIf('not-found'))
+  // A run whose result has turned out to be damaged is no longer listed.
+  if (last !== undefined && baseline === null && (await store.run(last.id)) === null)
+    return readBaseline(wanted, taskName, api, environment, variant, prepared)
   if (last !== undefined && same === undefined)
     process.stderr.write(
       `There is no earlier run of "${taskName}" against ${differentServers(own, serversOfRun(last))}. The baseline is run ${shortId(last.id)}, against ${differentServers(serversOfRun(last), own)}.\n`,
     )
-  if (last !== undefined) return readRun(last.id, store)
+  if (last !== undefined) return baseline ?? readRun(last.id, store)
   process.stderr.write(
     `There is no earlier run of "${taskName}"${isOwnLoad(variant) ? '' : ` (${variantName(variant).text})`}${environment && ` ${placeText(environment)}`} to compare with.\n`,
   )

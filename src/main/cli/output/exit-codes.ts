@@ -47,6 +47,7 @@ export const EXIT_OF_CAUSE: Record<Cause, number> = {
   'generator-late': EXIT.notTrustworthy,
   'delayed-figures': EXIT.notTrustworthy,
   aborted: EXIT.notTrustworthy,
+  'not-stored': EXIT.notTrustworthy,
   'stopped-by-other': EXIT.notTrustworthy,
   'endless-code': EXIT.couldNotStart,
   'could-not-run': EXIT.couldNotStart,

@@ -22,13 +22,15 @@ export function runLine(run: Run): string {
   const { headline } = run
   const mark = run.ending === undefined ? '●' : OUTCOME_MARKS[run.ending.outcome].mark
   const figures =
-    headline === null
-      ? run.status
-      : [
-          listedLoadText(run, wordsIn('en', overviewText)).padStart(WIDTH.load),
-          listedTimeText(headline.time).padEnd(WIDTH.time),
-          `err ${percent(headlineFailureRate(headline)).padStart(WIDTH.errors)}`,
-        ].join('  ')
+    run.ending?.cause === 'not-stored'
+      ? 'the result could not be stored'
+      : headline === null
+        ? run.status
+        : [
+            listedLoadText(run, wordsIn('en', overviewText)).padStart(WIDTH.load),
+            listedTimeText(headline.time).padEnd(WIDTH.time),
+            `err ${percent(headlineFailureRate(headline)).padStart(WIDTH.errors)}`,
+          ].join('  ')
   return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${nameOf(run.taskName, run)}${notesOf(run)}`
 }
 

@@ -20,6 +20,8 @@ export const interruptions = {
     '{reason} Later requests are not counted. Workers that reach Redis continue to the end of the run.',
   'interruption.teardownWaits':
     'Redis is still away, but workers may be sending for another {time}. The teardown follows then. If you stop now, it is not executed.',
+  'interruption.not-stored': 'The result could not be stored, because the disk was full or failed.',
+  'interruption.not-stored.more': 'This is what was stored until {at}. The run itself went on.',
   'interruption.redis-full': 'Results from {at} on were lost, because Redis was full.',
   'interruption.redis-full.more': 'Raise its maxmemory.',
   'interruption.redis-disk': 'The load stopped at {at}, because Redis could not write to its disk.',

@@ -41,6 +41,7 @@ export function lostMachines(all: readonly Interruption[]): string[] {
 const CAUSE_OF: Partial<Record<Interruption['cause'], Cause>> = {
   'stopped-by-other': 'stopped-by-other',
   'endless-code': 'endless-code',
+  'not-stored': 'not-stored',
   'lowered-by-other': 'load-differs',
 }
 

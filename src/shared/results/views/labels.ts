@@ -123,6 +123,7 @@ const NAMED_CAUSES = [
   'endless-code',
   'no-node-left',
   'cluster-lost',
+  'not-stored',
   'redis-disk',
   'cut-off',
 ] as const

@@ -63,9 +63,9 @@ test('short commands do not show the run of a killed process as running', async 
   await killed.close()
 })
 
-test('short commands say that they have replaced a damaged store', async () => {
+test('short commands say that they have repaired a damaged store', async () => {
   writeFileSync(path, 'this was a database once '.repeat(200))
-  expect((await runCli(['history'], { dataDir: folder.path })).stderr).toContain('The damaged file was renamed')
+  expect((await runCli(['history'], { dataDir: folder.path })).stderr).toContain('The damaged file is kept as')
 })
 
 test('a store that another program has locked is reported with a hint to close that program', async () => {

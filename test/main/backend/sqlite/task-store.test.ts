@@ -1,6 +1,5 @@
 import { TASK_FORMAT } from '../../../../src/shared/upgrade/task.ts'
-import { english } from '../../../../src/shared/messages/message.ts'
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
@@ -201,39 +200,6 @@ describe('a SQLite file with tasks and runs', () => {
   })
 
   describe('that cannot be used', () => {
-    test('is renamed if it is not a database, with a notice', async () => {
-      const first = openSqliteTaskStore(path)
-      await first.close()
-      writeFileSync(path, 'this was a database once '.repeat(200))
-      const store = openSqliteTaskStore(path, { now: () => Date.parse('2026-11-23T10:00:00Z') })
-      const aside = `${path}.corrupt-2026-11-23T10-00-00.000Z`
-      expect(readFileSync(aside, 'utf8')).toContain('once')
-      expect(store.notices().map(english)).toEqual([expect.stringContaining(aside)])
-      expect(await store.tasks()).toEqual([])
-      await store.close()
-    })
-
-    test('is reported if a page is damaged, and renamed at the next start', async () => {
-      const first = openSqliteTaskStore(path)
-      for (let i = 0; i < 50; i++) await first.create(specOf({ name: 'x'.repeat(2000) }))
-      await first.close()
-      const bytes = readFileSync(path)
-      bytes.fill(0xff, 3 * 4096)
-      writeFileSync(path, bytes)
-      const damaged = openSqliteTaskStore(path)
-      await expect(damaged.tasks()).rejects.toMatchObject({
-        code: 'store-unavailable',
-        message: expect.stringContaining('damaged'),
-      })
-      expect(damaged.notices().map(english)).toEqual([expect.stringContaining('damaged')])
-      await damaged.close()
-      const next = openSqliteTaskStore(path)
-      expect(await next.tasks()).toEqual([])
-      expect(next.notices().map(english)).toEqual([expect.stringContaining('was renamed to')])
-      expect(readdirSync(join(folder, 'data')).some((name) => name.includes('.corrupt-'))).toBe(true)
-      await next.close()
-    })
-
     test('is refused and left unchanged if a newer version wrote it', async () => {
       await openSqliteTaskStore(path).close()
       const database = new DatabaseSync(path)
