@@ -114,6 +114,11 @@ export class AppError extends TranslatableError {
     this.problems = options.problems ?? []
   }
 
+  /** Whether it blames what the user has given. A command then ends with the exit code that says that nothing was sent. */
+  get isOfInput(): boolean {
+    return this.code === 'bad-input' || this.code === 'not-found' || this.code === 'conflict'
+  }
+
   /** Restores an error that another process sent. */
   static from(error: WireError): AppError {
     const hint = messageOfField(error, 'hint')

@@ -1,6 +1,5 @@
 import { vi } from 'vitest'
 import { LateResults } from '../../src/main/app/lifecycle/late-results.ts'
-import { RunLifecycle } from '../../src/main/app/lifecycle/run-lifecycle.ts'
 import { ScriptLifecycle } from '../../src/main/app/lifecycle/script-lifecycle.ts'
 import { AppError } from '../../src/shared/errors.ts'
 import { ActiveRun } from '../../src/main/node/run/active-run.ts'
@@ -408,7 +407,7 @@ export const BY_WARNING: Record<string, Row> = {
   'teardown-missing': {
     ...warned,
     script: `${options()}${GET}export function teardown() {}`,
-    fault: () => vi.spyOn(RunLifecycle.prototype, 'tearDown').mockResolvedValue(null),
+    fault: () => vi.spyOn(LateResults.prototype, 'completed').mockImplementation(async (summary) => summary),
     says: /teardown has not been completed/,
   },
   paused: {
@@ -423,10 +422,10 @@ export const BY_WARNING: Record<string, Row> = {
     ...warned,
     task: { steps: [{ once: 'setup', request: { url: 'URL' } }, { request: { url: 'URL' } }], request: undefined },
     fault: () => {
-      const { add } = LateResults.prototype
+      const { completed } = LateResults.prototype
       const nodes = [{ id: 'n', name: 'w1', lines: 15, missing: { 'slow-link': 5 }, isExact: true }]
-      vi.spyOn(LateResults.prototype, 'add').mockImplementation(function (runId, after, ...rest) {
-        return add.call(this, runId, { ...after, requestLog: [{ file: 'log.csv', nodes }] }, ...rest)
+      vi.spyOn(LateResults.prototype, 'completed').mockImplementation(function (summary, after, ...rest) {
+        return completed.call(this, summary, { ...after, requestLog: [{ file: 'log.csv', nodes }] }, ...rest)
       })
     },
     says: /link to Redis was too slow\. Missing lines: 5 \(w1: 5\)/,

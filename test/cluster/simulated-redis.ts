@@ -29,6 +29,8 @@ export class SimulatedRedis {
   /** At least once, Redis has lost all data (`lost`) or its latest changes (`rolledBack`). */
   lost = false
   rolledBack = false
+  /** Called when a call arrives, and again when it is executed but not yet answered. */
+  onCall: ((call: { name: string; input: unknown[]; isExecuted: boolean }) => void) | null = null
   readonly #time: VirtualTime
   /** Weakens the rules of the state, to verify that the checks detect it. */
   readonly #modify: (state: ClusterState) => ClusterState
@@ -44,7 +46,7 @@ export class SimulatedRedis {
   constructor(time: VirtualTime, modify: (state: ClusterState) => ClusterState = (state) => state) {
     this.#time = time
     this.#modify = modify
-    this.#store = new MemoryTaskStore(() => this.now)
+    this.#store = new MemoryTaskStore(() => Math.floor(this.now))
     this.tasks = this.#facadeOf(
       () => this.#store,
       (method, input) => method.apply(this.#store, input),
@@ -134,8 +136,11 @@ export class SimulatedRedis {
       get: (_, name) => {
         if (!methods.has(name))
           methods.set(name, async (...input: unknown[]) => {
+            this.onCall?.({ name: String(name), input, isExecuted: false })
             if (this.down) throw new Error('connect ECONNREFUSED')
-            return call(Reflect.get(target(), name) as Method, input, String(name))
+            const answer = call(Reflect.get(target(), name) as Method, input, String(name))
+            this.onCall?.({ name: String(name), input, isExecuted: true })
+            return answer
           })
         return methods.get(name)
       },

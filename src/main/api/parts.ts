@@ -112,8 +112,10 @@ export interface ApiParts {
   exportComparison: (runs: readonly ComparableRun[], language: 'en' | 'zh-CN') => Promise<string>
   /** Called before a run starts. Finds the mistakes in a task that its schema cannot. */
   startProblems: (spec: TaskSpec) => Promise<Problem[]>
-  /** Executes the setup of a task, then calls `start` with a spec that contains the values from the setup. */
-  startAfterSetup: (task: Task, runId: string, start: (spec: TaskSpec) => Promise<void>) => Promise<void>
+  /** Executes the setup of a task, then stores its start. */
+  startAfterSetup: (task: Task, runId: string, store: StoreStart) => Promise<void>
+  /** Why this process has given up a run that it has started; undefined if it has not. */
+  lossOf?: (runId: string) => Text | undefined
   /** Whether a stored task has code of another machine, which this one has no permission to execute. */
   barsCode?: ((task: Task) => Promise<boolean>) | undefined
   /** Whether this machine executes no code, not even that of its own tasks. */
@@ -228,3 +230,9 @@ export type SecretName =
   | `environment:${string}`
 
 export type MembershipCommands = Pick<Api, 'cluster.membership' | 'cluster.join' | 'cluster.leave'>
+
+/**
+ * Stores the start of a run, with a spec that contains the values of its setup. It may be called again after an error.
+ * @param beforeWrite is called before the write that starts the run.
+ */
+export type StoreStart = (spec: TaskSpec, beforeWrite?: () => void) => Promise<void>

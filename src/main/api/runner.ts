@@ -1,4 +1,5 @@
 import { AppError } from '../../shared/errors.ts'
+import { nullIfUnavailable } from '../../shared/null-if.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import { withThrownPath } from '../../shared/contract/thrown-paths.ts'
@@ -9,7 +10,7 @@ import { foreignCodeError, openConsoleError } from '../../shared/task/running/fo
 import { transition } from '../../shared/task/running/transition.ts'
 import { unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
 import { requireOwnRelease } from './own-release.ts'
-import type { ApiParts, TaskRunner } from './parts.ts'
+import type { ApiParts, StoreStart, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { existing, invalidTask } from './task-commands.ts'
 import { giversOf } from '../../shared/task/steps/with-others.ts'
@@ -65,13 +66,16 @@ export function taskRunner(
       const start: Start = { type: 'start', runId, spec, preparation, ...origin, ...foreign }
       // Throws if the task is running already, so that the setup is not executed in that case.
       const started = transition(task, start, 0)
-      const begin = async (): Promise<void> => void (await tasks.change(id, start))
-      const addsToResult = starter !== undefined || parts.gathersLog === true
-      if (hasLifecycle(spec)) await startWithSetup(parts, stops, task, started, start)
-      else if (!addsToResult) await begin()
+      if (hasLifecycle(spec))
+        await stops.duringSetup(task, (stopped) =>
+          parts.startAfterSetup(started, runId, storingStart(parts, stops, task, start, stopped)),
+        )
       // There is no setup, but this process then adds to the result what no master knows.
-      else await parts.startAfterSetup(started, runId, begin)
-      await cluster.request({ id: newId(), op: 'look' })
+      else if (starter !== undefined || parts.gathersLog === true)
+        await parts.startAfterSetup(started, runId, storingStart(parts, stops, task, start))
+      else await tasks.change(id, start)
+      // The master also finds the start without this.
+      await cluster.request({ id: newId(), op: 'look' }).catch(nullIfUnavailable)
       return { runId }
     },
     async tryOnce(prepared, { scenario, allow }) {
@@ -94,25 +98,40 @@ function requireCodeRights({ barsOwnCode }: RunnerParts, task: PreparedTask, exe
   throw barsOwnCode === true ? openConsoleError() : foreignCodeError()
 }
 
-/** Throws AppError `conflict` if the task is stopped or changed during its setup. Its teardown is still executed. */
-async function startWithSetup(
-  { tasks, cluster, startAfterSetup }: RunnerParts,
+/**
+ * The returned function throws AppError `conflict` if the task was stopped or changed during its setup, and `not-found` if it
+ * was deleted. A task that Redis has lost is stored again.
+ * @param stopped only for a task with a setup.
+ */
+function storingStart(
+  { tasks, cluster }: RunnerParts,
   stops: Stops,
   task: Task,
-  started: Task,
   start: Start,
-): Promise<void> {
+  stopped?: AbortSignal,
+): StoreStart {
   const { id } = task
   const { name } = task.spec
-  await stops.duringSetup(task, (stopped) =>
-    startAfterSetup(started, start.runId, async (spec) => {
-      if (JSON.stringify((await existing(tasks, id)).spec) !== JSON.stringify(task.spec))
+  const requireWanted = (): void => {
+    if (stopped?.aborted === true) throw new AppError('conflict', msg('task.stoppedInSetup', { name }))
+  }
+  return async (spec, beforeWrite) => {
+    requireWanted()
+    let stored = await tasks.task(id)
+    if (stored?.runId === start.runId) return
+    if (stored === null && start.starter !== undefined) await tasks.putBack(task)
+    stored ??= await existing(tasks, id)
+    if (stopped !== undefined) {
+      if (JSON.stringify(stored.spec) !== JSON.stringify(task.spec))
         throw new AppError('conflict', msg('task.changedInSetup', { name }))
       await requireOwnRelease(cluster)
-      if (stopped.aborted) throw new AppError('conflict', msg('task.stoppedInSetup', { name }))
-      await tasks.change(id, { ...start, spec })
-    }),
-  )
+    }
+    requireWanted()
+    beforeWrite?.()
+    await tasks.change(id, { ...start, spec })
+    // A stop during the write has found nothing to stop.
+    if (stopped?.aborted === true) await stops.stop(id).catch(() => undefined)
+  }
 }
 
 /**

@@ -176,6 +176,8 @@ export class SearchRun implements SearchLoad {
     await sleep(LOOK_EVERY_MS)
     if (this.#isStopped) throw new SearchEnded('stopped')
     const id = this.runId
+    const loss = this.#parts.lossOf?.(id)
+    if (loss !== undefined) throw new AppError('cannot-start', loss)
     const view = this.#parts.live.view(id) ?? (await this.#commands['run.get']({ id }).catch(nullIfUnavailable))
     if (view === null) return null
     const parts = view.scenarios ?? [view]

@@ -81,6 +81,7 @@ export function apiParts(
     startProblems,
     gathersLog: options.requestLog !== undefined && backend.logs !== null,
     startAfterSetup: (...args) => stages.startAfterSetup(...args),
+    lossOf: (runId) => stages.lossOf(runId),
     executesCode: ({ spec, onThisMachine }) => mode === 'local' || onThisMachine === true || stages.executesCode(spec),
     publishNotes: (run) => hub.emit('run:noted', run),
     publishCapacity: (view) => hub.emit('capacity:changed', view),

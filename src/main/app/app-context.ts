@@ -143,7 +143,9 @@ export async function openContext(options: AppOptions): Promise<Context> {
     results,
     tasks,
     live: backend.live,
-    watchTask: (id, listener) => hub.on('task:changed', (task) => task.id === id && listener()),
+    on: hub.on,
+    hasStopped,
+    stays: options.stays === true,
   })
   return {
     options,

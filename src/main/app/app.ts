@@ -1,6 +1,5 @@
 import { hostname } from 'node:os'
 import { ulid } from 'ulid'
-import type { Summary } from '../../shared/results/summary.ts'
 import type { Api, NodeRow } from '../../shared/contract/contract.ts'
 import { errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
@@ -22,6 +21,8 @@ import { endRuns, endSearches } from './ending.ts'
 import { barsOwnCode, requiringRights } from './nodes/run-rights.ts'
 import { ENVIRONMENTS_SETTING } from './files/environments.ts'
 import { SharedWorkers } from './nodes/shared-workers.ts'
+import type { RemoteRunParts } from './lifecycle/remote-run.ts'
+import type { RunLifecycle } from './lifecycle/run-lifecycle.ts'
 import type { ScriptLifecycle } from './lifecycle/script-lifecycle.ts'
 import type { OtherProcesses } from './other-processes.ts'
 import { startOwnNode, type OwnNode } from './nodes/own-node.ts'
@@ -50,10 +51,8 @@ export interface App {
   hasStarted(runId: string): boolean
   /** Calls into the script of a run that was started here, after the run has ended. */
   readonly scripts: Pick<ScriptLifecycle, 'scrubberOf' | 'handleSummary' | 'failedSetup'>
-  /** Waits for the teardown of a run that was started here and has ended. Resolves with the error of a script's. */
-  tearDown(runId: string): Promise<Error | null>
-  /** What a command needs if it loses the cluster of its run; null on a single machine. */
-  readonly cluster: ClusterOfRuns | null
+  /** Where the runs are that this process has started, between their setup and their teardown. */
+  readonly stages: Pick<RunLifecycle, 'of' | 'reported'>
   /** Adds the comparison with a baseline to the ending of a run. */
   addComparison(runId: string, baseline: BaselineResult): Promise<void>
   /** Call before the machine sleeps. The node then sends no load and gives up being master. */
@@ -67,19 +66,6 @@ export interface App {
    * closes the store.
    */
   close(hurry?: AbortSignal): Promise<void>
-}
-
-export interface ClusterOfRuns {
-  /** Of this node. */
-  name: string
-  savedRun: NonNullable<Backend['savedRun']>
-  /** Writes to Redis. Throws AppError `store-unavailable` if that is not possible. */
-  probe: () => Promise<void>
-  /**
-   * Ends a run for this process with its result so far, and resolves with the final form of that.
-   * @param isOver whether no node can continue the run. Only then is its teardown executed.
-   */
-  giveUp(soFar: Summary, isOver: boolean): Promise<Summary>
 }
 
 /** Puts all parts together. Those that the first request does not need are loaded on demand. */
@@ -99,7 +85,7 @@ export async function createApp(options: AppOptions): Promise<App> {
   const { api: commands, runner } = createApi({ ...apiParts(context, node.id, demo, others), place })
   const api: Api = limits.following(commands)
   const stopFeeds = startFeeds(context, api)
-  const lost = new AbortController()
+  await watchRemoteRuns(context, api)
   const noteShutdown = (): void =>
     context.results.noteShutdown(options.cluster?.node.name ?? hostname(), (id) => context.ownRuns.has(id))
   return {
@@ -112,8 +98,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     mayTakePartIn: (runId) => !limits.ownRunsOnly || context.ownRuns.has(runId),
     hasStarted: (runId) => context.ownRuns.has(runId),
     scripts: context.scripts,
-    tearDown: (runId) => context.stages.tearDown(runId),
-    cluster: clusterOfRuns(context, lost),
+    stages: context.stages,
     addComparison: (runId, baseline) => context.results.add(runId, { baseline }),
     suspend: node.suspend,
     resume: node.resume,
@@ -126,7 +111,8 @@ export async function createApp(options: AppOptions): Promise<App> {
       context.ownRuns.close()
       await endRuns(backend, node.id, api, context.ownRuns)
       for (const text of (await context.temporary?.remove((id) => api['task.stop']({ id }))) ?? []) options.warn?.(text)
-      await node.close(lost.signal.aborted ? lost.signal : hurry)
+      // After a run was given up, there is nobody to hand anything over to.
+      await node.close(options.stays !== true && context.stages.hasGivenUp ? AbortSignal.abort() : hurry)
       await context.files?.close()
       stopFeeds()
       others?.close()
@@ -140,21 +126,22 @@ export async function createApp(options: AppOptions): Promise<App> {
   }
 }
 
-/** @param lost is aborted when a run is given up, because there is nobody to hand anything over to then. */
-function clusterOfRuns({ options, backend, results, stages }: Context, lost: AbortController): ClusterOfRuns | null {
+/** In a cluster, lets the stages of a run notice that it cannot be reached. */
+async function watchRemoteRuns({ options, backend, board, stages }: Context, api: Api): Promise<void> {
   const { savedRun, cluster } = backend
-  if (savedRun === null) return null
-  return {
+  if (savedRun === null) return
+  const { RemoteRun } = await import('./lifecycle/remote-run.ts')
+  const parts: RemoteRunParts = {
     name: options.cluster?.node.name ?? hostname(),
+    cluster,
+    newId: ulid,
     savedRun,
-    probe: async () => void (await cluster.request({ id: ulid(), op: 'look' })),
-    async giveUp(soFar, isOver) {
-      lost.abort()
-      results.keepUnfinished(soFar)
-      if (isOver) await stages.tearDown(soFar.run.id)
-      return (await results.summaryOf(soFar.run.id)) ?? soFar
-    },
+    isOfOtherRelease: async () =>
+      (await api['node.list']({})).some(({ isThis, state }) => isThis && state === 'incompatible'),
+    warn: (text) => board.notify('warn', text, { id: 'teardown-waits', ...ofTheMoment(options) }),
+    stays: options.stays === true,
   }
+  stages.useCluster((task, hasStopped) => new RemoteRun(task, hasStopped, parts))
 }
 
 /** Notices of a node in a cluster about a moment. No later notice says that they are outdated. */
@@ -241,7 +228,7 @@ async function storeTask(
 
 /** Starts the watchers of tasks, runs and nodes, which emit the events. Returns the function that stops them. */
 function startFeeds(context: Context, api: Api): () => void {
-  const { hub, board, backend, tasks, background, settings, stages } = context
+  const { hub, board, backend, tasks, background, settings } = context
   const { cluster, live, local, mode } = backend
   const reportStoreNotices = (): void =>
     new Set([...backend.notices, ...tasks.notices(), ...local.notices()]).forEach((text) => board.notify('bad', text))
@@ -268,7 +255,6 @@ function startFeeds(context: Context, api: Api): () => void {
     hub.on('run:changed', reportStoreNotices),
     hub.on('run:changed', deleteOldRuns),
     watchSockets(context, api),
-    hub.on('run:changed', ({ run }) => run.endedAt !== null && void stages.tearDown(run.id)),
     ...(mode === 'redis' ? [feedTasks(tasks, cluster, hub, followedTasks), watchSharedWorkers(context)] : []),
   ]
   return () => stops.forEach((stop) => stop())

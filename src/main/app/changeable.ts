@@ -178,10 +178,6 @@ class ChangeableApp implements App {
     return this.#app.nodeId
   }
 
-  get cluster(): App['cluster'] {
-    return this.#app.cluster
-  }
-
   get address(): string | null {
     return this.#app.address
   }
@@ -211,8 +207,8 @@ class ChangeableApp implements App {
     return this.#app.scripts
   }
 
-  tearDown(runId: string): Promise<Error | null> {
-    return this.#app.tearDown(runId)
+  get stages(): App['stages'] {
+    return this.#app.stages
   }
 
   addComparison(...args: Parameters<App['addComparison']>): Promise<void> {

@@ -88,6 +88,15 @@ export const SHOWN_AS_LOST_MS = 5000
 export const CHANGE_RELEASE_MS = 6000
 /** A run that no node can send fails after this long under the same master, ms. Until then nodes may come back or join. */
 export const NO_NODE_MS = 15_000
+/** A run starts without a node that is still preparing after this long, ms. */
+export const READY_WITHIN_MS = 20_000
+/**
+ * The process that has started a run gives it up after this long without Redis or without a master, ms. So a command ends
+ * within a minute, unless its teardown must wait for the workers.
+ */
+export const GIVE_UP_MS = 55_000
+/** A run that Redis has lost is given up if no master has restored it within this time, ms. */
+export const RESTORED_WITHIN_MS = 16_000
 /** How long a node keeps results that it cannot deliver, and a run waits for them while Redis is full, ms. */
 export const RESULTS_KEPT_MS = 300_000
 /** After this long a lost node is removed from all lists, ms. */

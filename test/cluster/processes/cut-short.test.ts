@@ -74,7 +74,7 @@ test.concurrent('an endless loop on one worker ends the run, and the verdict nam
   expect(ledger.completed).toBeGreaterThan(0)
 })
 
-test.concurrent('a command whose Redis stays away waits for its teardown, until its user stops it', async ({
+test.concurrent('a command whose Redis stays away waits with its teardown, until its user stops it', async ({
   cluster,
   nginx,
   terminal,
@@ -89,7 +89,8 @@ test.concurrent('a command whose Redis stays away waits for its teardown, until 
   const ended = await command.ended
   const { reason, ending, ledger, points } = summaryOf(ended)
 
-  expect([ended.code, ending]).toMatchObject([130, { cause: 'aborted', warnings: [{ kind: 'teardown-missing' }] }])
+  expect([ended.code, ending]).toMatchObject([130, { cause: 'aborted' }])
+  expect(ending.warnings.map(({ kind }) => kind)).not.toContain('teardown-missing')
   expect(reason).toMatch(/^laptop-a lost its cluster at/)
   expect(Math.min(ledger.completed, points.length)).toBeGreaterThan(0)
   expect(readFileSync(junit, 'utf8')).toMatch(/<error type="aborted".*laptop-a lost its cluster/)

@@ -220,7 +220,7 @@ describe.concurrent('two apps in one cluster', () => {
       const { runId } = await app.api['task.start']({ id, ...choice })
       await isOver(app, runId)
       await until('the task is idle', async () => !isLive((await app.api['task.get']({ id })).status))
-      await app.tearDown(runId)
+      await app.stages.of(runId)?.outcome
       return app.api['run.summary']({ id: runId })
     }
     const sendersOf = ({ nodes }: Summary): string[] =>
@@ -293,7 +293,7 @@ describe.concurrent('two apps in one cluster', () => {
       const ledgers: Summary['ledger'][] = []
       const ended = async (app: App, id: string) => {
         await stop(app, id)
-        await app.tearDown(id)
+        await app.stages.of(id)?.outcome
         const { nodes, ledger, ending } = await app.api['run.summary']({ id })
         const remarks = ending?.remarks?.map(({ text }) => text).join()
         ledgers.push(ledger)

@@ -26,8 +26,6 @@ export class LateResults {
   readonly live: LiveRuns
   readonly #tasks: Tasks
   readonly #hasStopped: (taskId: string) => boolean
-  /** The results so far of runs whose cluster is lost. */
-  readonly #unfinished = new Map<string, Summary>()
   /** The runs that nobody had stopped when this process began to shut down, with the name of this machine. */
   readonly #shutDown = new Map<string, string>()
   readonly #summaries = new Map<string, Summary>()
@@ -75,10 +73,8 @@ export class LateResults {
     return view?.run.endedAt === null && log !== undefined ? { ...view, ...mergeLogs([log, view]) } : view
   }
 
-  /** The result as the code of the teardown sees it. Undefined if the run has never begun. */
-  async beforeTeardown(runId: string, preparation?: Preparation): Promise<Summary | undefined> {
-    const stored = await this.summaryOf(runId)
-    if (stored === null) return undefined
+  /** The result as the code of the teardown sees it. */
+  async beforeTeardown(stored: Summary, preparation?: Preparation): Promise<Summary> {
     const summary = await this.#withInterruption(stored)
     // The teardown is under way, so it is not missing.
     const after = { teardown: { failure: null, failedSteps: [] } }
@@ -88,35 +84,40 @@ export class LateResults {
     })
   }
 
-  async add(
-    runId: string,
+  async add(runId: string, after: AfterLoad): Promise<void> {
+    const stored = await this.summaryOf(runId)
+    if (stored === null) return
+    const complete = await this.completed(stored, after)
+    if (complete !== stored) await this.keep(complete)
+  }
+
+  /** Returns the summary with what has become known, or the same object if that changes nothing. */
+  async completed(
+    stored: Summary,
     after: AfterLoad,
     stages: LifecycleCalls | null = null,
     preparation?: Preparation,
-  ): Promise<void> {
-    const stored = await this.summaryOf(runId)
-    if (stored === null) return
+  ): Promise<Summary> {
     const summary = await this.#withInterruption(stored)
     const measured =
       stages === null ? summary : withLifecycleResults(withStageServers(withStageLogs(summary, stages), stages), stages)
     const load = judgedBy(measured)
     const decision = decideEnding(withStartWarnings(load, preparation, summary.run), after)
     const { requestLog } = after
-    if (measured === stored && requestLog === undefined && isDeepStrictEqual(decision, decideEnding(load))) return
-    const complete = { ...measured, ...decision, ...(requestLog && { requestLog }) }
-    if (this.#unfinished.has(runId)) return void this.#unfinished.set(runId, complete)
-    await this.#tasks.closeRun(runId, complete).catch(() => undefined)
+    if (measured === stored && requestLog === undefined && isDeepStrictEqual(decision, decideEnding(load)))
+      return stored
+    return { ...measured, ...decision, ...(requestLog && { requestLog }) }
+  }
+
+  /** Stores a completed summary, and shows it even if that fails. */
+  async keep(complete: Summary): Promise<void> {
+    await this.#tasks.closeRun(complete.run.id, complete).catch(() => undefined)
     this.show(complete)
   }
 
   /** Errors of the store are ignored here, because the master reports such problems. */
   async summaryOf(runId: string): Promise<Summary | null> {
-    return this.#unfinished.get(runId) ?? this.live.summary(runId) ?? this.#tasks.summary(runId).catch(() => null)
-  }
-
-  /** Takes the result so far for that of a run whose cluster is lost. It is neither stored nor shown on screens. */
-  keepUnfinished(summary: Summary): void {
-    this.#unfinished.set(summary.run.id, summary)
+    return this.live.summary(runId) ?? this.#tasks.summary(runId).catch(() => null)
   }
 
   /** Makes the shutdown of this process the cause of all stops that follow. @param isOwn whether it has started a run. */
@@ -134,7 +135,7 @@ export class LateResults {
     const { id, taskId } = summary.run
     const machine = this.#shutDown.get(id)
     if (machine !== undefined) return withLateInterruption(summary, { cause: 'shut-down', machine })
-    const mayBeByOther = wasStopped(summary) && !this.#hasStopped(taskId) && !this.#unfinished.has(id)
+    const mayBeByOther = wasStopped(summary) && !this.#hasStopped(taskId) && summary.status === 'finished'
     const task = mayBeByOther ? await this.#tasks.task(taskId).catch(() => null) : null
     const other = task?.runId === id ? otherStopper(task) : null
     return withLateInterruption(summary, other === null ? null : { cause: 'stopped-by-other', machine: other })

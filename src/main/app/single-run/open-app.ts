@@ -86,6 +86,8 @@ export async function withApp<R>(
         .map(warningText)
         .forEach(onStartWarning ?? warn)
       return await use(app, placed)
+    } catch (error) {
+      throw app.stages.reported(error)
     } finally {
       await app.close()
     }

@@ -1,3 +1,4 @@
+import { READY_WITHIN_MS } from '../../../shared/cluster/timings.ts'
 import { sharesLoad } from '../../../shared/cluster/load-nodes.ts'
 import { namesText } from '../../../shared/cluster/node-names.ts'
 import { messageOfField, type Text } from '../../../shared/messages/message.ts'
@@ -25,7 +26,6 @@ import { LONGEST_LEAD_MS } from '../common/run-times.ts'
  * `READY_WITHIN_MS` applies. There is no limit while it creates the users of a script.
  */
 const REPORTS_WITHIN_MS = 10_000
-const READY_WITHIN_MS = 20_000
 /** How long the start waits for the first reading of the monitors, which shows the target without the load, ms. */
 const MONITORS_WITHIN_MS = 8000
 /** The start of many scenarios takes longer to reach the engines, so it is planned later. */

@@ -33,6 +33,8 @@ export const cluster = {
   'run.addWorker': 'Start a worker, and then the run again.',
   'run.notBegun': 'The run was stopped before it began.',
   'run.lost': 'The run was lost: no node is executing it any more.',
+  'run.lostByRedis': 'Redis has lost the run, probably in a restart, and no master has restored it.',
+  'run.withoutMaster': 'No node has become master.',
   'run.failed': 'The run could not be executed.',
   'node.silent': '{names} stopped sending heartbeats.',
   'node.gone': 'The node {nodeId} no longer exists.',

@@ -19,7 +19,7 @@ export const interruptions = {
   'interruption.cluster-lost.more':
     '{reason} Later requests are not counted. Workers that reach Redis continue to the end of the run.',
   'interruption.teardownWaits':
-    'Redis is still away, but workers may be sending for another {time}. The teardown follows then. If you stop now, it is not executed.',
+    'The cluster is still away, but workers may be sending for another {time}. The teardown follows then, or as soon as you stop the run.',
   'interruption.not-stored': 'The result could not be stored, because the disk was full or failed.',
   'interruption.not-stored.more': 'This is what was stored until {at}. The run itself went on.',
   'interruption.redis-full': 'Results from {at} on were lost, because Redis was full.',

@@ -31,6 +31,8 @@ export const cluster: Record<keyof typeof english, string> = {
   'run.addWorker': '请启动工作节点，然后重新运行。',
   'run.notBegun': '运行在开始之前已停止。',
   'run.lost': '运行已丢失：没有节点在执行它。',
+  'run.lostByRedis': 'Redis 丢失了该运行（可能是因为重启），且没有主节点将其恢复。',
+  'run.withoutMaster': '没有节点成为主节点。',
   'run.failed': '无法执行。',
   'node.silent': '此后再无{names}的消息。',
   'node.gone': '节点{nodeId}已不存在。',

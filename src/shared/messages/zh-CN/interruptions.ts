@@ -16,7 +16,7 @@ export const interruptions: Record<keyof typeof english, string> = {
   'interruption.cluster-lost': '{machine} 在 {at} 与集群失去联系，这是截至那时的结果。',
   'interruption.cluster-lost.more': '{reason}此后的请求未计入。能连上 Redis 的工作节点会继续到该运行结束。',
   'interruption.teardownWaits':
-    'Redis 仍无法连接，但工作节点可能还会发送 {time}。之后将执行清理。如果现在停止，则不会执行清理。',
+    '集群仍无法连接，但工作节点可能还会发送 {time}。之后将执行清理；如果现在停止，则立即执行清理。',
   'interruption.not-stored': '由于磁盘已满或出现故障，结果未能保存。',
   'interruption.not-stored.more': '这是截至 {at} 已保存的部分。运行本身并未中断。',
   'interruption.redis-full': '由于 Redis 内存已满，{at} 起的部分结果已丢失。',

@@ -3,15 +3,11 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setImmediate } from 'node:timers/promises'
-import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import { createApp, type App } from '../../../../src/main/app/app.ts'
-import { RunLifecycle } from '../../../../src/main/app/lifecycle/run-lifecycle.ts'
-import { ScriptLifecycle } from '../../../../src/main/app/lifecycle/script-lifecycle.ts'
 import { StepLifecycle } from '../../../../src/main/app/lifecycle/step-lifecycle.ts'
 import { tryForScreen } from '../../../../src/main/app/lifecycle/try-for-screen.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
-import { MemoryTaskStore } from '../../../cluster/memory-task-store.ts'
 import { entries } from '../../../support/entries.ts'
 import { prepared } from '../../../support/prepared.ts'
 
@@ -177,28 +173,4 @@ describe('the teardown follows a setup whose run never begins', () => {
     expect(await refusal).toMatchObject({ code: 'not-found' })
     expect(requests()).toEqual(SETUP_AND_TEARDOWN)
   })
-})
-
-test('a task that is stopped while it waits for a master gets its teardown then, and not before', async () => {
-  const { seen, url } = await shop()
-  const tasks = new MemoryTaskStore(() => 0)
-  const listeners = new Set<() => void>()
-  const add = vi.fn(async () => {})
-  const stages = new RunLifecycle({
-    scripts: new ScriptLifecycle({ entry: entries.process, allowedHosts: async () => [] }),
-    steps: new StepLifecycle(async () => [], expect.unreachable),
-    results: { summaryOf: async () => null, add },
-    tasks,
-    live: { view: () => null },
-    watchTask: (_id, listener) => (listeners.add(listener), () => listeners.delete(listener)),
-  })
-  const task = await tasks.create(requireTaskSpec({ ...documented(url), load }))
-  await stages.startAfterSetup(task, 'r', async () => void (await tasks.change(task.id, { type: 'start', runId: 'r' })))
-  expect(seen).toHaveLength(1)
-
-  await tasks.change(task.id, { type: 'aborted', reason: 'Stopped before it began.' })
-  for (const listener of listeners) listener()
-  await expect.poll(() => seen.at(-1)?.request, { timeout: 60_000 }).toBe('DELETE /accounts/a7')
-  expect(listeners.size).toBe(0)
-  await expect.poll(() => add).toHaveBeenCalledOnce()
 })

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { RunContact } from '../../../../src/main/app/single-run/run-contact.ts'
+import { RunContact } from '../../../../src/main/app/lifecycle/run-contact.ts'
 import { explainRedis } from '../../../../src/main/backend/redis/link/failures.ts'
 import { msg } from '../../../../src/shared/messages/en/store.ts'
 import { english } from '../../../../src/shared/messages/message.ts'

@@ -1,26 +1,25 @@
-import { TIMINGS } from '../../../shared/cluster/timings.ts'
+import { GIVE_UP_MS, TIMINGS } from '../../../shared/cluster/timings.ts'
 import { AppError, errorReason, explanationOf } from '../../../shared/errors.ts'
 import { containsMessage, type MessageData, type Text } from '../../../shared/messages/message.ts'
 import type { Interruption } from '../../../shared/results/interruptions.ts'
 
-/** Why a command has given up its run. */
+/** Why a process has given up its run. */
 export type Loss = Pick<Interruption, 'cause' | 'reason'>
 
 /** Redis is tested after this many seconds without news of the run. */
 const QUIET_S = 2
-/** A command gives up after this many seconds without contact, so that it ends within a minute unless it must wait. */
-const GIVE_UP_S = 55
+const GIVE_UP_S = GIVE_UP_MS / 1000
 /** A replaced code never works again. The command only waits until the workers have stopped, for its teardown. */
 const REPLACED_S = TIMINGS.lostAfterMs / 1000
 
 /**
- * Notices that a command can no longer reach its run. A run that is only quiet is waited for, as long as Redis accepts
- * writes. Seconds are counted instead of measured, so that a pause of this process is not taken for an outage.
+ * Notices that a process can no longer reach its run. A run that is only quiet is waited for, as long as the probe
+ * succeeds. Seconds are counted instead of measured, so that a pause of this process is not taken for an outage.
  */
 export class RunContact {
   readonly #probe: () => Promise<Loss | void>
   readonly #mustWait: () => boolean
-  readonly #lost = Promise.withResolvers<void>()
+  readonly #lost = Promise.withResolvers<Loss>()
   readonly #timer: NodeJS.Timeout
   #silentS = 0
   #isProbing = false
@@ -38,7 +37,7 @@ export class RunContact {
   }
 
   /** Resolves when it is time to give up. */
-  get lost(): Promise<void> {
+  get lost(): Promise<Loss> {
     return this.#lost.promise
   }
 
@@ -67,7 +66,7 @@ export class RunContact {
     const limitS = this.#loss?.cause === 'secret-replaced' ? REPLACED_S : GIVE_UP_S
     if (this.#loss !== null && this.#silentS >= limitS && !(this.#loss.cause === 'cluster-lost' && this.#mustWait())) {
       this.close()
-      this.#lost.resolve()
+      this.#lost.resolve(this.#loss)
     } else if (this.#silentS >= QUIET_S && !this.#isProbing) void this.#test()
   }
 
@@ -89,6 +88,11 @@ export class RunContact {
 
 /** The hints of a lost connection promise another attempt. Those of a refusal say what is full. */
 function reasonOf(error: AppError): Text {
-  const key = error.messages?.['message']?.key
-  return key === 'redis.cannot-save' || key === 'redis.full' ? explanationOf(error) : errorReason(error)
+  return isRefusal(error) ? explanationOf(error) : errorReason(error)
+}
+
+/** Whether Redis has answered that it cannot take the write. */
+export function isRefusal({ messages }: AppError): boolean {
+  const key = messages?.['message']?.key
+  return key === 'redis.cannot-save' || key === 'redis.full'
 }

@@ -18,6 +18,10 @@ export class RunCopy {
     this.#open = open
   }
 
+  get isKnown(): boolean {
+    return this.#run !== null
+  }
+
   /** The master saves the state together with each view. */
   addView({ run }: RunView): void {
     this.#run = run
