@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { awaitsTeardown } from '../../src/shared/results/outcome.ts'
 import type { Fleet } from './fleet.ts'
 import { brokenBy, FAULTS, playStart, RUN_ID, STARTS, stopRedis, type Call, type Play } from './stage-faults.ts'
-import { injectAtEachCall, WITHIN_MS } from './stage-points.ts'
+import { WITHIN_MS } from './stage-points.ts'
 
 const COMMAND = STARTS['a command with steps']
 

@@ -136,17 +136,8 @@ export async function openContext(options: AppOptions): Promise<Context> {
   const ofStages = { entry: options.entries.process, requestLog: options.requestLog, onSetup, limits }
   const scripts = new ScriptLifecycle({ ...ofStages, allowedHosts, callsSummary: options.callsSummary })
   const steps = new StepLifecycle(allowedHosts, (text) => board.notify('warn', text), ofStages)
-  const stages = new RunLifecycle({
-    logs: await gatheredLogsOf(options, backend),
-    scripts,
-    steps,
-    results,
-    tasks,
-    live: backend.live,
-    on: hub.on,
-    hasStopped,
-    stays: options.stays === true,
-  })
+  const [logs, { live }, stays] = [await gatheredLogsOf(options, backend), backend, options.stays === true]
+  const stages = new RunLifecycle({ logs, scripts, steps, results, tasks, live, on: hub.on, hasStopped, stays })
   return {
     options,
     hub,
