@@ -28,7 +28,9 @@ export function hashOfManual() {
     'CHANGELOG.md',
     'scripts/manual/build.ts',
     // They name the anchors of the pages, and search them.
-    ...['topic', 'search', 'question', 'synonyms', 'words'].map((name) => `src/main/cli/input/manual-${name}.ts`),
+    ...['topic', 'search', 'index', 'question', 'synonyms', 'words'].map(
+      (name) => `src/main/cli/input/manual-${name}.ts`,
+    ),
     'package-lock.json',
   ])
 }

@@ -1,13 +1,16 @@
 import { fileURLToPath } from 'node:url'
-import { expect, test } from 'vitest'
-import { PAGES, searchOf } from '../../src/main/cli/input/manual-search.ts'
+import MiniSearch from 'minisearch'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { readIndex, textOfIndex } from '../../src/main/cli/input/manual-index.ts'
+import { indexOf, PAGES, searchOf } from '../../src/main/cli/input/manual-search.ts'
 import { SYNONYMS } from '../../src/main/cli/input/manual-synonyms.ts'
 import { readSections } from '../../src/main/cli/input/manual-topic.ts'
 import { termsOf } from '../../src/main/cli/input/manual-words.ts'
 import { topicOf } from '../../src/shared/results/manual-links.ts'
 
 const sections = readSections(fileURLToPath(new URL('../../docs', import.meta.url)))
-const search = searchOf(sections)
+const index = indexOf(sections)
+const search = searchOf(sections, index)
 const firstThree = (question: string): string[] =>
   search(question)
     .slice(0, 3)
@@ -90,4 +93,14 @@ test('each synonym leads to words that the manual has', () => {
   expect(
     phrases.filter((ours) => termsOf(ours).length === 0 || !termsOf(ours).every((term) => known.has(term))),
   ).toEqual([])
+})
+
+test('the stored index gives the same answers, and loads only the terms of a question', () => {
+  const stored = searchOf(sections, readIndex(textOfIndex(index)))
+  const [add, load] = [vi.spyOn(MiniSearch.prototype, 'add'), vi.spyOn(MiniSearch, 'loadJS')]
+  onTestFinished(() => void vi.restoreAllMocks())
+  expect(stored('how do I log in once per user')).toEqual(search('how do I log in once per user'))
+  expect(add).not.toHaveBeenCalled()
+  expect(load.mock.calls.map(([loaded]) => loaded.index.length < 100)).toEqual([true, true])
+  expect(stored('treshold')).toEqual(search('treshold'))
 })

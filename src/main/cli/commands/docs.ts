@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -6,6 +7,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { manualUrl, topicOf } from '../../../shared/results/manual-links.ts'
 import { listen } from '../../api/http/listen.ts'
 import { sendFile } from '../../api/http/static-files.ts'
+import { INDEX_FILE, readIndex, type ManualIndex } from '../input/manual-index.ts'
 import { findSections, readSections, type Section } from '../input/manual-topic.ts'
 import { parsePort } from '../input/port.ts'
 import { hasDesktop, openBrowser } from '../output/browser.ts'
@@ -26,7 +28,8 @@ const EXCERPT_LENGTH = 110
  */
 export async function docs(topic: string, { print = false, port }: DocsFlags, screens: URL): Promise<number> {
   const folder = join(fileURLToPath(screens), 'manual')
-  const [section, ...others] = findSections(readSections(folder), topic.trim() || 'index')
+  const index = (): ManualIndex => readIndex(readFileSync(join(folder, INDEX_FILE), 'utf8'))
+  const [section, ...others] = findSections(readSections(folder), topic.trim() || 'index', index)
   if (section === undefined)
     throw new AppError('bad-input', `The manual has nothing about "${topic}".`, {
       hint: 'stampede docs lists its topics.',

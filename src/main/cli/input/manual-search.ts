@@ -1,7 +1,7 @@
 // The search of the manual, for `stampede docs` and for the site. It runs in the browser too.
-import MiniSearch from 'minisearch'
 import { topicOf, type ManualLink } from '../../../shared/results/manual-links.ts'
 import { sum } from '../../../shared/sum.ts'
+import { indexOfTexts, type ManualIndex, type PartOfIndex } from './manual-index.ts'
 import { readQuestion, type Question, type Wording } from './manual-question.ts'
 import { neighboursOf, stemOf, termsOf, wordsOf } from './manual-words.ts'
 
@@ -38,31 +38,52 @@ export const PAGES = {
 }
 const LINK = /\[([^[\]]+)\]\(([^)]*)\)/g
 
-/** Indexes the sections. The function finds those that answer a question, the best first. */
-export function searchOf<S extends Searched>(sections: readonly S[]): (question: string) => Match<S>[] {
-  const links = linksOf(sections)
-  const labelsOf = (section: Searched): string[] => links.get(topicOf(section)) ?? []
-  const titles = new Map(sections.filter(({ anchor }) => anchor === '').map(({ page, title }) => [page, title]))
-  const passages = sections.flatMap(({ ownText }, owner) => passagesOf(ownText).map((text) => ({ owner, text })))
-  const bySection = indexOf(
+/** The slow part of a search. The build of the manual stores its result for `stampede docs`. */
+export function indexOf(sections: readonly Searched[]): ManualIndex {
+  const { labelsOf, titles, passages } = outlineOf(sections)
+  const bySection = indexOfTexts(
     sections.map((one) =>
       [one.title, one.title, titles.get(one.page), ...new Set(labelsOf(one)), one.ownText.replace(LINK, '$1')].join(
         '\n',
       ),
     ),
   )
-  const byPassage = indexOf(passages.map(({ owner, text }) => `${sections[owner]!.title}\n${text}`))
-
+  const byPassage = indexOfTexts(passages.map(({ owner, text }) => `${sections[owner]!.title}\n${text}`))
   const counts = new Map<string, number>()
   for (const { ownText } of sections)
     for (const term of new Set(termsOf(ownText))) counts.set(term, (counts.get(term) ?? 0) + 1)
-  const rarityOf = (term: string): number => Math.log(1 + sections.length / (counts.get(term) ?? 1))
-
   const subjects = new Set(
     sections
       .filter(({ page }) => weightOf(page) > 0.5)
       .flatMap((one) => [one.title, ...labelsOf(one)].flatMap(termsOf)),
   )
+  return { bySection: () => bySection, byPassage: () => byPassage, counts, subjects }
+}
+
+interface Outline {
+  labelsOf: (section: Searched) => string[]
+  /** By page. */
+  titles: Map<string, string>
+  /** `owner` is the position of the section. */
+  passages: { owner: number; text: string }[]
+}
+
+function outlineOf(sections: readonly Searched[]): Outline {
+  const links = linksOf(sections)
+  return {
+    labelsOf: (section) => links.get(topicOf(section)) ?? [],
+    titles: new Map(sections.filter(({ anchor }) => anchor === '').map(({ page, title }) => [page, title])),
+    passages: sections.flatMap(({ ownText }, owner) => passagesOf(ownText).map((text) => ({ owner, text }))),
+  }
+}
+
+/** The function finds the sections that answer a question, the best first. */
+export function searchOf<S extends Searched>(
+  sections: readonly S[],
+  { bySection, byPassage, counts, subjects }: ManualIndex = indexOf(sections),
+): (question: string) => Match<S>[] {
+  const { labelsOf, titles, passages } = outlineOf(sections)
+  const rarityOf = (term: string): number => Math.log(1 + sections.length / (counts.get(term) ?? 1))
 
   /** How much of a heading was asked for, from 0 to 1. Its rare words count most, as they say what it is about. */
   function shareOf(heading: string, asked: Asked): number {
@@ -167,26 +188,16 @@ function passagesOf(markdown: string): string[] {
     .filter((text) => text !== '')
 }
 
-function indexOf(texts: readonly string[]): MiniSearch {
-  const index = new MiniSearch({
-    fields: ['text'],
-    tokenize(text) {
-      const terms = termsOf(text)
-      return [...terms, ...neighboursOf(terms)]
-    },
-    searchOptions: { tokenize: (term) => [term], bm25: { k: 1.4, b: 0.6, d: 0 } },
-  })
-  index.addAll(texts.map((text, id) => ({ id, text })))
-  return index
-}
-
-function nearTerms(index: MiniSearch, term: string): string[] {
+function nearTerms(indexWith: PartOfIndex, term: string): string[] {
+  const index = indexWith((other) => !other.includes(' '))
   const near = index.search(term, { prefix: true, fuzzy: 0.2 }).flatMap(({ terms }) => terms)
   return [...new Set(near)].filter((other) => !other.includes(' '))
 }
 
 /** Each part counts once, with its best wording, so that many synonyms do not outweigh the other words. */
-function scoresOf(index: MiniSearch, parts: readonly Wording[][]): Map<number, number> {
+function scoresOf(indexWith: PartOfIndex, parts: readonly Wording[][]): Map<number, number> {
+  const wanted = new Set(parts.flat().flatMap(({ terms }) => [...terms, ...neighboursOf(terms)]))
+  const index = indexWith((term) => wanted.has(term))
   const totals = new Map<number, number>()
   const found = (term: string): Map<number, number> =>
     new Map(index.search(term).map(({ id, score }) => [id as number, score]))

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { topicOf } from '../../../shared/results/manual-links.ts'
+import type { ManualIndex } from './manual-index.ts'
 import { searchOf, weightOf, type Searched } from './manual-search.ts'
 
 export interface Section extends Searched {
@@ -30,9 +31,10 @@ const OTHER_TOPICS: ReadonlyMap<string, string> = new Map([
   ['jmeter-code', 'jmeter/groovy-and-beanshell-scripts'],
 ])
 
-/** The sections of all Markdown files below a folder. */
+/** The sections of all Markdown files below a folder. Their order is the same on every system, as the index needs it. */
 export function readSections(folder: string, below = ''): Section[] {
-  return readdirSync(join(folder, below), { withFileTypes: true }).flatMap((entry) => {
+  const entries = readdirSync(join(folder, below), { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))
+  return entries.flatMap((entry) => {
     const path = below + entry.name
     if (entry.isDirectory()) return readSections(folder, `${path}/`)
     return path.endsWith('.md') ? sectionsOf(path.slice(0, -3), readFileSync(join(folder, path), 'utf8')) : []
@@ -56,8 +58,9 @@ function sectionsOf(page: string, text: string): Section[] {
 /**
  * The section that a topic names, such as `steps` or `steps/log-out`. Otherwise those with its words, the best first.
  * So a name from an earlier release, whose section has moved or gone, still gets an answer.
+ * @param index gives that of these sections, if it is stored.
  */
-export function findSections(sections: readonly Section[], topic: string): Section[] {
+export function findSections(sections: readonly Section[], topic: string, index?: () => ManualIndex): Section[] {
   const name = topic
     .toLowerCase()
     .replace('#', '/')
@@ -69,7 +72,7 @@ export function findSections(sections: readonly Section[], topic: string): Secti
   )
   if (named !== undefined) return [named]
   if (/^-\S+$/.test(topic)) return withFlag(sections, topic)
-  const found = searchOf(sections)(topic).map(({ section, passage }) => ({ ...section, passage }))
+  const found = searchOf(sections, index?.())(topic).map(({ section, passage }) => ({ ...section, passage }))
   return /^\S+[/#]\S+$/.test(topic) ? likelyPlacesFirst(found, name) : found
 }
 
