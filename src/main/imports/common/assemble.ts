@@ -40,12 +40,43 @@ export type Around = Partial<
 
 /** Leaves out requests that a task cannot hold, and reports them. Throws AppError `bad-input` if none is left. */
 export function assemble(found: readonly FoundRequest[], around: Around, notes: ImportNotes): TaskSpec {
-  const { code, ...others } = around
-  const { stepOrder, cookies, ...rest } = withSoundAuth(others, notes)
-  const weighted = stepOrder === 'weighted'
-  const sound = found.filter((one) => isSound(one, rest, notes, weighted))
+  const settings = withSoundAuth(around, notes)
+  const weighted = settings.stepOrder === 'weighted'
+  const sound = found.filter((one) => isSound(one, ofRequests(settings), notes, weighted))
   noteTooMany(sound, notes, weighted)
-  const [first, ...more] = named(sound.slice(0, MAX_STEPS))
+  return taskOf(sound.slice(0, MAX_STEPS), settings, notes)
+}
+
+/**
+ * Like {@link assemble} for independent requests that take time to build: it builds none that the task has no room for.
+ * `held` are the sources of its steps.
+ * @param build may add to `around.vars`.
+ */
+export function assembleWeighted<Source extends { name: string }>(
+  sources: readonly Source[],
+  build: (source: Source, index: number) => FoundRequest,
+  around: Around,
+  notes: ImportNotes,
+): { spec: TaskSpec; held: Source[] } {
+  const settings = withSoundAuth({ ...around, stepOrder: 'weighted' }, notes)
+  const sound = new Map<Source, FoundRequest>()
+  for (const [index, source] of sources.entries()) {
+    const found = sound.size < MAX_STEPS ? build(source, index) : null
+    if (found === null) notes.skip(source.name, 'too-many', { most: MAX_STEPS })
+    else if (isSound(found, ofRequests(settings), notes, true)) sound.set(source, found)
+  }
+  return { spec: taskOf([...sound.values()], settings, notes), held: [...sound.keys()] }
+}
+
+/** The settings with which a single request is valid or not. */
+function ofRequests({ code: _, stepOrder: __, cookies: ___, ...rest }: Around): Around {
+  return rest
+}
+
+function taskOf(sound: readonly FoundRequest[], settings: Around, notes: ImportNotes): TaskSpec {
+  const { code, stepOrder, cookies, ...rest } = settings
+  const weighted = stepOrder === 'weighted'
+  const [first, ...more] = named(sound)
   if (first === undefined) throw nothingLeft(notes)
   noteTaken(first.request, more.length + 1, notes)
   if (more.length === 0 && code === undefined) {
@@ -149,8 +180,7 @@ export function isSound(
 /** Leaves out authentication settings that a task cannot hold, and keeps the requests. */
 function withSoundAuth({ auth, ...around }: Around, notes: ImportNotes): Around {
   if (auth === undefined) return around
-  const { stepOrder: _, cookies: __, ...rest } = around
-  const parsed = parseTaskSpec({ load: FLOW_LOAD, ...rest, auth, request: { url: 'http://127.0.0.1/' } })
+  const parsed = parseTaskSpec({ load: FLOW_LOAD, ...ofRequests(around), auth, request: { url: 'http://127.0.0.1/' } })
   const wrong = parsed.ok ? undefined : parsed.problems.find(({ path }) => path.startsWith('auth'))
   if (wrong === undefined) return { ...around, auth }
   notes.skip(`auth: ${auth.type}`, 'refused', { why: wrong.message })

@@ -1,6 +1,6 @@
 import { READING_METHODS } from '../../../shared/task/import-record.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
-import { assemble, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
+import { assembleWeighted, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
 import { FoundAuth, withParameter } from '../common/auth.ts'
 import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { member, record, text, type Foreign } from '../common/foreign.ts'
@@ -43,31 +43,23 @@ export async function parseOpenApi(document: unknown, options: ImportOptions): P
     secured.map(({ auth }) => auth),
     notes,
   )
-  const found = kept.map((one, index): FoundRequest => {
+  const build = (one: Operation, index: number): FoundRequest => {
     const parts = { document: open, samples, security, ids, notes, name: one.name }
     const request = requestOf(one, servers.baseUrl(one.operation, one.item), secured[index]!, parts)
     return { name: one.name, ...auths.authorized(request, index) }
-  })
-  noteRest(open.root, kept, notes)
-  const spec = assemble(
-    found,
-    {
-      ...nameFrom(text(open.follow(open.root['info'])['title'])),
-      env: security.env,
-      vars: ids.vars,
-      stepOrder: 'weighted',
-      ...auths.ofTask,
-    },
-    notes,
-  )
-  const changing = kept.filter(({ method }) => !READING_METHODS.has(method)).length
-  if (changing > 0 && kept.length > 1) notes.take('changing', { n: changing })
+  }
+  const title = nameFrom(text(open.follow(open.root['info'])['title']))
+  const around = { ...title, env: security.env, vars: ids.vars, ...auths.ofTask }
+  const { spec, held } = assembleWeighted(kept, build, around, notes)
+  noteRest(open.root, held, notes)
+  const changing = held.filter(({ method }) => !READING_METHODS.has(method)).length
+  if (changing > 0 && held.length > 1) notes.take('changing', { n: changing })
   if (samples.made > 0) notes.take(samples.made === 1 ? 'made-one' : 'made', { n: samples.made })
   return {
     spec,
     notes,
     requests: operations.map(({ name }) => name),
-    chosen: kept.map(({ name }) => name),
+    chosen: held.map(({ name }) => name),
     servers: servers.urls,
   }
 }
@@ -169,8 +161,8 @@ function acceptedType(operation: Foreign, { follow }: OpenApiDocument): string |
 }
 
 /** Reports webhooks and callbacks, which are requests from the server to the client. */
-function noteRest(root: Foreign, kept: readonly Operation[], notes: ImportNotes): void {
+function noteRest(root: Foreign, held: readonly Operation[], notes: ImportNotes): void {
   for (const name of Object.keys(record(root['webhooks']))) notes.skip(`webhooks.${name}`, 'webhook')
-  for (const { name, operation } of kept)
+  for (const { name, operation } of held)
     for (const callback of Object.keys(record(operation['callbacks']))) notes.skip(`${name}: ${callback}`, 'webhook')
 }

@@ -1,7 +1,8 @@
 import { createServer } from 'node:http'
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { Samples } from '../../../../src/main/imports/openapi/samples.ts'
 import { corpus, imported, requestsOf, skippedOf, takenOf } from '../imported.ts'
 
 const BASE = 'https://eu.animals.example/v2'
@@ -502,4 +503,19 @@ paths:
     expect(result.skipped).toMatchObject([{ what: '/v2', sentence: { params: { server: 'http://staging.test/v2' } } }])
     expect((await imported(document, { server: 'http://staging.test/v2' })).skipped).toEqual([])
   })
+})
+
+it('builds and counts only the operations that the task has room for', async () => {
+  const made = vi.spyOn(Samples.prototype, 'of')
+  onTestFinished(() => made.mockRestore())
+  const post = { requestBody: { content: { 'application/json': { schema: { type: 'boolean' } } } } }
+  const paths = Array.from({ length: 300 }, (_, i) => [`/a${i}`, { get: {}, post }] as const)
+  const invalid = { get: { servers: [{ url: 'http://api.test:99999' }] } }
+  const result = await imported(api({ '/invalid': invalid, ...Object.fromEntries(paths) }))
+  const { spec, taken, chosen } = result
+  expect(spec.steps).toHaveLength(500)
+  expect(chosen).toEqual(spec.steps!.map(({ name }) => name))
+  expect(made).toHaveBeenCalledTimes(250)
+  expect(taken.map(({ params }) => params['n'])).toEqual([500, 250, 250])
+  expect(skippedOf(result)).toMatchObject({ 'GET /invalid': 'refused', 'GET /a250': 'too-many' })
 })
