@@ -9,6 +9,7 @@ import type { StepRow } from '../results/views/step-rows.ts'
 import { partName } from './change-text.ts'
 import type { Change } from './comparison.ts'
 import { partKey, type PartName } from './part-name.ts'
+import { visibleLines } from '../control-characters.ts'
 
 /** The table of steps and transactions, as all screens and reports show it. */
 
@@ -140,9 +141,10 @@ function csvFields({ part: { scenario, step, transaction }, cells, verdict }: St
 
 const CSV_HEADS = { count: 'count', rate: 'per_second', failed: 'failed', errors: 'errors_percent' } as const
 
-/** Names can come from a recorded site. A spreadsheet must not take them for formulas. */
+/** Names can come from a recorded site. A spreadsheet must not take them for formulas, nor a terminal for commands. */
 function asText(name = ''): string {
-  return /^\s*[=+\-@]/.test(name) ? `'${name}` : name
+  const visible = visibleLines(name)
+  return /^\s*[=+\-@]/.test(visible) ? `'${visible}` : visible
 }
 
 function isTime(column: StepColumn): column is (typeof TIMES)[number] {

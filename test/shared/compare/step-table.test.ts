@@ -35,6 +35,7 @@ test('screens and reports have the same rows, with the steps of all scenarios', 
 test('CSV quotes names, and keeps them from being formulas', () => {
   const row = { ...rows[1]!, step: '=SUM(1,"2")', transaction: true as const, errors: 0.07 }
   expect(stepCsv(stepLines([row], words))).toContain(`buy,"'=SUM(1,""2"")",transaction,100,10,0,7,`)
+  expect(stepCsv(stepLines([{ ...row, step: 'a\x07b' }], words))).toContain('buy,a\ufffdb,')
 })
 
 test('a heading sorts down, up and back, with missing values last', () => {

@@ -7,6 +7,7 @@ import {
   createWriteStream,
   lstatSync,
   openSync,
+  readdirSync,
   readlinkSync,
   realpathSync,
   renameSync,
@@ -17,6 +18,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { AppError } from '../../../shared/errors.ts'
+import { processExists } from '../../system/processes.ts'
 import { STOP_SIGNALS } from '../../system/stop-signals.ts'
 
 /** Temporary files to remove if the process is ended by force. */
@@ -168,7 +170,9 @@ function isPlain(target: string, former: Stats | undefined): boolean {
 
 /** Opens a temporary file next to the target. Returns null if the folder is read-only but the target is writable. */
 function openBeside(target: string, former: Stats | undefined): { fd: number; path: string } | null {
-  const path = join(dirname(target), `.${basename(target).slice(0, 200)}.${process.pid}.tmp`)
+  const [folder, prefix] = [dirname(target), `.${basename(target).slice(0, 200)}.`]
+  const path = join(folder, `${prefix}${process.pid}.tmp`)
+  removeLeftBehind(folder, prefix)
   if (unfinished.has(path))
     throw new AppError('bad-input', `Two outputs cannot both be written to ${target}.`, {
       hint: 'Give each output its own file.',
@@ -183,6 +187,18 @@ function openBeside(target: string, former: Stats | undefined): { fd: number; pa
     forgetUnfinished(path)
     if (former !== undefined && isWritable(target)) return null
     throw unwritable(target, error)
+  }
+}
+
+/** A process that is killed cannot remove its temporary file, so the next one that writes the same target does. */
+function removeLeftBehind(folder: string, prefix: string): void {
+  try {
+    for (const name of readdirSync(folder)) {
+      const pid = name.startsWith(prefix) ? /^(\d+)\.tmp$/.exec(name.slice(prefix.length))?.[1] : undefined
+      if (pid !== undefined && !processExists(Number(pid))) rmSync(join(folder, name), { force: true })
+    }
+  } catch {
+    // The result can be written without the right to list the folder, or to remove the files of others.
   }
 }
 

@@ -33,6 +33,14 @@ test.each([[[]], [['1', '2']]])(
   },
 )
 
+test('removes the temporary file that a killed process has left for the same target', async () => {
+  const { pid: ended } = spawnSync(process.execPath, ['--version'])
+  const others = [`.other.json.${ended}.tmp`, `.r.json.${process.ppid}.tmp`, `.r.json.old.${ended}.tmp`]
+  for (const name of [...others, `.r.json.${ended}.tmp`]) writeFileSync(file(name), 'half')
+  await new ResultFile(file('r.json')).end('new')
+  expect(readdirSync(folder.path).sort()).toEqual([...others, 'r.json'])
+})
+
 test('follows a link to a file that does not exist yet', async () => {
   symlinkSync('today', file('latest'))
   await new ResultFile(file('latest')).end('new')

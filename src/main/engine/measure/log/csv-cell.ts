@@ -1,9 +1,12 @@
-/** A text may come from the server, so one that a spreadsheet would execute as a formula gets an apostrophe. */
+import { visibleLines } from '../../../../shared/control-characters.ts'
+
+/**
+ * A text may come from the server. So one that a spreadsheet would execute as a formula gets an apostrophe, and control
+ * characters, which `cat` would pass to the terminal, are replaced.
+ */
 export function cell(text: string | null): string {
   if (text === null) return ''
-  if (!/^[=+@\t-]|[",\r\n]/.test(text)) return text
-  return `"${text
-    .replace(/^[=+@\t-]/, "'$&")
-    .replace(/[\r\n]+/g, ' ')
-    .replaceAll('"', '""')}"`
+  if (!/^[=+@-]|[",\0-\x1f\x7f-\x9f]/.test(text)) return text
+  const visible = visibleLines(text.replace(/[\r\n]+/g, ' '))
+  return `"${visible.replace(/^[=+@\t-]/, "'$&").replaceAll('"', '""')}"`
 }
