@@ -6,6 +6,6 @@ export function textOfError(error: AppError): string {
   const problems = error.problems.filter(({ message }) => !error.message.endsWith(message))
   return [
     english(explanationOf(error)),
-    ...problems.map((problem) => `  ${problem.path}: ${english(explanationOf(problem))}`),
+    ...problems.map((problem) => `  ${problem.path && `${problem.path}: `}${english(explanationOf(problem))}`),
   ].join('\n')
 }

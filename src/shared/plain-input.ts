@@ -2,14 +2,13 @@ import { msg } from './messages/en/common.ts'
 import type { Text } from './messages/message.ts'
 import { problem } from './errors.ts'
 import type { Problem } from './errors.ts'
+import { TASK_LIMITS, tooDeep, tooLarge } from './input-limits.ts'
 
 /**
  * First validation of untrusted input: copies its plain objects, lists and values, and omits undefined ones. Refuses
  * dangerous content: keys such as `__proto__`, deep nesting, cycles, class instances and very long lists.
  */
 
-export const MAX_DEPTH = 64
-const MAX_VALUES = 50_000
 /** Keys that could modify object prototypes. No valid document contains them. */
 export const FORBIDDEN_KEYS: ReadonlySet<string> = new Set(['__proto__', 'constructor', 'prototype'])
 
@@ -17,16 +16,11 @@ export type PlainInput = { ok: true; value: unknown } | { ok: false; problem: Pr
 
 /** Never throws, even if a getter or proxy in the input does. */
 export function plainInput(input: unknown): PlainInput {
-  let left = MAX_VALUES
+  let left = TASK_LIMITS.collections
   const copy = (value: unknown, path: string, depth: number): unknown => {
     if (typeof value !== 'object' || value === null) return value
-    if (--left < 0)
-      throw refusal(
-        '',
-        msg('input.tooManyValues', { most: MAX_VALUES.toLocaleString('en') }),
-        msg('input.keepDataInFiles'),
-      )
-    if (depth > MAX_DEPTH) throw new Refusal(tooDeep(shorten(path)))
+    if (--left < 0) throw new Refusal(tooLarge(TASK_LIMITS))
+    if (depth > TASK_LIMITS.depth) throw new Refusal(tooDeep(TASK_LIMITS, shorten(path)))
     if (Array.isArray(value)) return value.map((item: unknown, index) => copy(item, `${path}[${index}]`, depth + 1))
     if (!isPlain(value)) throw refusal(path, msg('input.notPlain'), msg('input.writeJsonOrYaml'))
     return copyObject(value, path, (item, at) => copy(item, at, depth + 1))
@@ -42,12 +36,8 @@ export function plainInput(input: unknown): PlainInput {
   }
 }
 
-export function tooDeep(path = ''): Problem {
-  return problem(path, msg('input.tooDeep', { most: MAX_DEPTH }), msg('input.nestLess'))
-}
-
 /** Also true for a value that contains itself. */
-export function isDeeperThan(value: unknown, depth = MAX_DEPTH): boolean {
+export function isDeeperThan(value: unknown, depth = TASK_LIMITS.depth): boolean {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
   if (depth === 0) return true
   for (const part of Object.values(value)) if (isDeeperThan(part, depth - 1)) return true

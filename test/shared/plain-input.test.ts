@@ -13,7 +13,7 @@ describe('plainInput', () => {
     ['__proto__', JSON.parse('{"a":{"__proto__":{}}}'), 'a.__proto__', 'not allowed'],
     ['constructor', { constructor: 1 }, 'constructor', 'not allowed'],
     ['a class instance', { a: new Map() }, 'a', 'This must be an object, a list or a value.'],
-    ['too many values', Array.from({ length: 60_000 }, () => ({})), '', 'more than 50,000 values'],
+    ['too many values', Array.from({ length: 60_000 }, () => ({})), '', 'more than 50,000 objects and lists'],
   ])('refuses %s', (_, input, path, words) => {
     expect(plainInput(input)).toMatchObject({
       ok: false,

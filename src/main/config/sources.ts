@@ -3,6 +3,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
 import { decodeText } from '../../shared/text-encoding.ts'
+import { LimitError, TASK_LIMITS } from '../../shared/input-limits.ts'
 
 /** What the default data folder depends on. */
 interface Machine {
@@ -183,11 +184,11 @@ export async function readConfigFile(dataDir: string, env: NodeJS.ProcessEnv): P
       hint: 'Correct the path, or unset the variable.',
     })
   }
-  const { parse } = await import('yaml')
+  const { valueOfYaml } = await import('../../shared/task-text/yaml-document.ts')
   const { didYouMean } = await import('../../shared/suggest.ts')
   const problems: Problem[] = []
   const values: Record<string, string | string[]> = {}
-  for (const [key, value] of Object.entries(document(path, parse))) {
+  for (const [key, value] of Object.entries(document(path, (text) => valueOfYaml(text, TASK_LIMITS)))) {
     if (!(CLUSTER_KEYS as string[]).includes(key))
       problems.push(problem(key, 'There is no setting with this name.', didYouMean(key, CLUSTER_KEYS)))
     else if (LISTS.has(key) && isTexts(value)) values[key] = value
@@ -211,7 +212,7 @@ function document(path: string, parse: (text: string) => unknown): Record<string
   try {
     value = parse(decodeText(readFileSync(path), path))
   } catch (cause) {
-    if (cause instanceof AppError) throw cause
+    if (cause instanceof AppError && !(cause instanceof LimitError)) throw cause
     throw new AppError('bad-input', `${path} cannot be read: ${(cause as Error).message}`, {
       hint: 'Write it as YAML or JSON, e.g. redis: redis://10.0.0.5:6379',
       cause,

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module'
 import { AppError, inputError, problem, type Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/expressions.ts'
-import { isStackOverflow, MAX_DEPTH, tooDeep } from '../../shared/plain-input.ts'
+import { isStackOverflow } from '../../shared/plain-input.ts'
 import type { Check } from '../../shared/task/expressions/check.ts'
 import type { Syntax } from '../../shared/task/expressions/expression-text.ts'
 import type { Extraction } from '../../shared/task/expressions/extraction.ts'
@@ -10,6 +10,7 @@ import type * as Css from './css-query.ts'
 import type * as Json from './json-query.ts'
 import type { Markup, MarkupQuery, Selected } from './markup.ts'
 import type * as XPath from './xpath-query.ts'
+import { TASK_LIMITS, tooDeep } from '../../shared/input-limits.ts'
 
 /** Compiles CSS selectors, XPath and full JSONPath. Each language loads its libraries at its first use. */
 
@@ -78,11 +79,11 @@ function depthOf(query: string): number {
 
 function validated<T>(compile: () => T, query: string, path: string, example: string): T {
   // Whether the stack overflows depends on how far V8 has compiled the parser, so it could happen only during the run.
-  if (depthOf(query) > MAX_DEPTH) throw inputError([tooDeep(path)])
+  if (depthOf(query) > TASK_LIMITS.depth) throw inputError([tooDeep(TASK_LIMITS, path)])
   try {
     return compile()
   } catch (cause) {
-    if (isStackOverflow(cause)) throw inputError([tooDeep(path)])
+    if (isStackOverflow(cause)) throw inputError([tooDeep(TASK_LIMITS, path)])
     const message = msg('selector.invalid', {
       selector: JSON.stringify(query),
       reason: (cause as Error).message.trim(),

@@ -5,6 +5,7 @@ import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { isReallyWithin } from '../system/real-paths.ts'
 import { isForeignFolder } from './file-ids.ts'
 import { readInside, statOf } from './folder-files.ts'
+import { topOfJson } from '../../shared/json-text.ts'
 
 /** The files whose names allow a task. Links are not followed. */
 export async function candidatesIn(root: string, folder = ''): Promise<string[]> {
@@ -33,11 +34,8 @@ export function looksLikeTask(path: string, text: string): boolean {
 
 function topFields(text: string): string[] {
   if (!/^\s*\{/.test(text)) return text.match(/^\w+(?=[ \t]*:)/gm) ?? []
-  try {
-    return Object.keys(JSON.parse(text) as object)
-  } catch {
-    return text.match(/\b\w+(?="?\s*:)/g) ?? []
-  }
+  const fields = topOfJson(text)
+  return fields === null ? (text.match(/\b\w+(?="?\s*:)/g) ?? []) : Object.keys(fields)
 }
 
 /** A k6 script that can be run, unlike its helper modules and the other code of a repository. */

@@ -3,6 +3,8 @@ import { AppError } from '../errors.ts'
 import { msg } from '../messages/en/capacity.ts'
 import type { CapacityView } from '../results/capacity.ts'
 import { upgradeSearch, type StoredSearch } from '../upgrade/search.ts'
+import { RESULT_LIMITS } from '../input-limits.ts'
+import { requireJsonWithin } from '../json-text.ts'
 
 const text = z.string().max(65_536)
 const figure = z.number().nullable()
@@ -68,6 +70,7 @@ const search = z.looseObject({
 
 /** Parses what `stampede capacity --json` has written. Throws AppError `bad-input`. */
 export function parseSearch(written: string, path: string): CapacityView {
+  requireJsonWithin(written, RESULT_LIMITS, path)
   try {
     return upgradeSearch(search.parse(JSON.parse(written)) as unknown as StoredSearch)
   } catch {

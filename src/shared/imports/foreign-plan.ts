@@ -2,6 +2,7 @@ import { copiedCommand } from './copied-command.ts'
 import { isForeignCode } from './foreign-code.ts'
 import { isJMeterPlan } from './jmeter-plan.ts'
 import { isAccessLog, isHttpFile, isRequestList } from './request-lines.ts'
+import { topOfJson } from '../json-text.ts'
 
 /** Recognizes files of other tools that Stampede can run like a task file. */
 
@@ -48,14 +49,9 @@ export function isBrunoFile(text: string): boolean {
 }
 
 function fieldsOfJson(text: string): Fields {
-  try {
-    const document = JSON.parse(text) as object
-    return Object.fromEntries(
-      Object.entries(document).map(([name, value]) => [name, typeof value === 'string' ? value : '']),
-    )
-  } catch {
-    return {}
-  }
+  return Object.fromEntries(
+    Object.entries(topOfJson(text) ?? {}).map(([name, value]) => [name, typeof value === 'string' ? value : '']),
+  )
 }
 
 /** Finds the top-level fields without parsing: all other lines of YAML are indented, even those of multi-line texts. */

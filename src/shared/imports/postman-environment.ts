@@ -1,3 +1,6 @@
+import { IMPORT_LIMITS } from '../input-limits.ts'
+import { parseJson } from '../json-text.ts'
+
 /**
  * Whether a document is a Postman environment or globals file, which contains variables for a collection but no
  * requests.
@@ -22,7 +25,7 @@ export function isPostmanEnvironment(document: unknown): boolean {
 export function isPostmanEnvironmentText(text: string): boolean {
   if (!/^\s*\{/.test(text) || !text.includes('"values"')) return false
   try {
-    return isPostmanEnvironment(JSON.parse(text))
+    return isPostmanEnvironment(parseJson(text, IMPORT_LIMITS))
   } catch {
     return false
   }

@@ -16,6 +16,8 @@ import { archivedSpec } from '../task/secrets/mask-spec.ts'
 import { upgradeRun, upgradeSummary, type StoredRun } from '../upgrade/run.ts'
 import { TASK_FORMAT } from '../upgrade/task.ts'
 import { withoutLog } from '../results/run-log.ts'
+import { RESULT_LIMITS } from '../input-limits.ts'
+import { requireJsonWithin } from '../json-text.ts'
 
 /**
  * A stored run as a file (`.stampede`), to open on another machine: the run with its task, and the summary with its
@@ -163,6 +165,7 @@ function upgraded(run: StoredRun): Run {
 
 /** Removes keys that could modify object prototypes. */
 function jsonOf(written: string): unknown {
+  requireJsonWithin(written, RESULT_LIMITS)
   try {
     return JSON.parse(written, (key, value: unknown) => (FORBIDDEN_KEYS.has(key) ? undefined : value))
   } catch {

@@ -5,6 +5,8 @@ import type { Summary } from '../results/summary.ts'
 import { diagnosisSchema, serverTimingSchema, tracingResultSchema } from './evidence-schema.ts'
 import { PROFILES } from '../task/load/load-variant.ts'
 import { upgradeSummary } from '../upgrade/run.ts'
+import { RESULT_LIMITS } from '../input-limits.ts'
+import { requireJsonWithin } from '../json-text.ts'
 
 /**
  * Validates result files, which may come from anywhere, so that reports and comparisons can rely on their structure.
@@ -450,6 +452,7 @@ function invalid(name: string, { issues: [issue] }: z.ZodError, parent: Property
 }
 
 function parsed(json: string, name: string): unknown {
+  requireJsonWithin(json, RESULT_LIMITS, name)
   try {
     return JSON.parse(json)
   } catch {

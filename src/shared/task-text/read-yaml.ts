@@ -1,9 +1,10 @@
 import type { Document, YAMLError } from 'yaml'
-import { AppError, inputError, problem, type Problem } from '../errors.ts'
+import { AppError, problem, type Problem } from '../errors.ts'
 import { keepDigitsOfTask } from '../imports/yaml-numbers.ts'
 import { msg } from '../messages/en/project.ts'
 import type { Text } from '../messages/message.ts'
-import { isDeeperThan, isStackOverflow, tooDeep } from '../plain-input.ts'
+import { isDeeperThan, isStackOverflow } from '../plain-input.ts'
+import { LimitError, MAX_TASK_TEXT, TASK_LIMITS, tooDeep } from '../input-limits.ts'
 
 /** Limit of YAML aliases, more than any task needs. It stops files whose aliases expand exponentially. */
 const MAX_ALIASES = 100
@@ -28,13 +29,18 @@ const MISTAKES: Partial<Record<Code, { message: Text; hint?: Text }>> = {
  * @param source where the text comes from, for messages.
  */
 export async function readYaml(text: string, source: string): Promise<unknown> {
+  if (text.length > MAX_TASK_TEXT)
+    throw new LimitError(
+      problem(source, msg('input.tooLong', { most: MAX_TASK_TEXT / 2 ** 20 }), TASK_LIMITS.ifTooLarge),
+    )
   try {
     const value = await parsedYaml(text, source)
     if (!isDeeperThan(value)) return value
   } catch (error) {
     if (!isStackOverflow(error)) throw error
   }
-  throw inputError([tooDeep(source)])
+  // Aliases have made the value deeper than its text.
+  throw new LimitError(tooDeep(TASK_LIMITS, source))
 }
 
 /** What comes along when a task is copied from a page or a chat. The parser's own message would not name it. */
@@ -46,19 +52,22 @@ function pastedMistake(line: string): { message: Text; hint: Text } | undefined 
 }
 
 async function parsedYaml(text: string, source: string): Promise<unknown> {
-  const { isMap, LineCounter, parseDocument, visit } = await import('yaml')
-  const lines = new LineCounter()
-  const document = parseDocument(text, { merge: true, prettyErrors: false, lineCounter: lines, logLevel: 'error' })
-  for (const error of document.errors) if (isStackOverflow(error)) throw error
+  const [{ isMap, visit }, { parseYaml }] = await Promise.all([import('yaml'), import('./yaml-document.ts')])
+  const { document, lines } = parseYaml(text, TASK_LIMITS, { merge: true, path: source })
   const problems: Problem[] = []
   /** Reports at most one problem per line, because further ones are often caused by the first. */
   const report = (offset: number | undefined, message: Text, hint: Text): void => {
     const path = `line ${lines.linePos(offset ?? 0).line}`
-    if (problems.every((one) => one.path !== path)) problems.push(problem(path, message, hint))
+    if (problems.length < MAX_PROBLEMS && problems.every((one) => one.path !== path))
+      problems.push(problem(path, message, hint))
   }
 
+  let reported = 0
   for (const { code, message, pos } of document.errors) {
-    const line = text.split('\n')[lines.linePos(pos[0]).line - 1] ?? ''
+    const { line: number } = lines.linePos(pos[0])
+    if (problems.length === MAX_PROBLEMS || number === reported) continue
+    reported = number
+    const line = text.slice(lines.lineStarts[number - 1], lines.lineStarts[number]).replace(/\n$/, '')
     if (code === 'DUPLICATE_KEY') {
       report(pos[0], msg('yaml.twice', { name: /^[^\s:]+/.exec(text.slice(pos[0]))?.[0] ?? '' }), msg('yaml.removeOne'))
       continue
@@ -81,8 +90,7 @@ async function parsedYaml(text: string, source: string): Promise<unknown> {
       report(from, msg('yaml.braces', { braces: '{{' }), msg('yaml.quote', { example: `'{${text.slice(from, to)}}'` }))
     },
   })
-  if (problems.length > 0)
-    throw new AppError('bad-input', msg('yaml.invalid', { source }), { problems: problems.slice(0, MAX_PROBLEMS) })
+  if (problems.length > 0) throw new AppError('bad-input', msg('yaml.invalid', { source }), { problems })
   keepDigitsOfTask(document, visit)
   return valueOf(document, source)
 }

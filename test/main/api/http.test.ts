@@ -251,6 +251,12 @@ describe('commands', () => {
     expect([broken.status, JSON.parse(broken.text).code]).toEqual([400, 'bad-input'])
   })
 
+  test('refuse deep nesting before the rest of the body is parsed', async () => {
+    const headers = { ...bearer(), 'content-type': 'application/json' }
+    const { status, text } = await ask('POST', '/api/task.create', headers, `{"spec":${'['.repeat(64)} not JSON`)
+    expect([status, JSON.parse(text).message]).toEqual([400, 'The input is nested more than 64 levels deep.'])
+  })
+
   test('refuse bodies over 24 MiB, with or without a content length', async () => {
     const headers = { ...bearer(), 'content-type': 'application/json' }
     const large = Buffer.alloc(24 * 2 ** 20 + 1, 32)

@@ -16,6 +16,8 @@ import type { SignIn } from './sign-in.ts'
 import { sendFile } from './static-files.ts'
 import { SHARED_PATH } from '../share-commands.ts'
 import { jsonOf } from '../written-json.ts'
+import { LimitError, TASK_LIMITS } from '../../../shared/input-limits.ts'
+import { parseJson } from '../../../shared/json-text.ts'
 
 /** Shared by all requests of one server. */
 interface ServerParts {
@@ -138,6 +140,7 @@ export class HttpExchange {
     }
     if (!this.#methodIs('POST')) return
     const body = await readJson(this.#request, MAX_BYTES_OF_COMMAND.get(name))
+    if (body instanceof LimitError) return this.#explain(body)
     if (!body.ok) return this.#refuse(body.status, 'bad-input', body.message, body.hint)
     try {
       const { api } = this.#server
@@ -204,7 +207,7 @@ type JsonBody = { ok: true; value: unknown } | { ok: false; status: number; mess
  * CORS preflight, which this server does not grant.
  * @param maxBytes limit of the body; by default what a task may need.
  */
-async function readJson(request: IncomingMessage, maxBytes: number = MAX_JSON_BYTES): Promise<JsonBody> {
+async function readJson(request: IncomingMessage, maxBytes: number = MAX_JSON_BYTES): Promise<JsonBody | LimitError> {
   const type = (request.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase()
   if (type !== 'application/json')
     return { ok: false, status: 415, message: msg('api.notObject'), hint: msg('api.contentType') }
@@ -217,8 +220,9 @@ async function readJson(request: IncomingMessage, maxBytes: number = MAX_JSON_BY
       hint: msg('api.makeSmaller'),
     }
   try {
-    return { ok: true, value: text.trim() === '' ? {} : JSON.parse(text) }
+    return { ok: true, value: text.trim() === '' ? {} : parseJson(text, TASK_LIMITS) }
   } catch (error) {
+    if (error instanceof LimitError) return error
     return { ok: false, status: 400, message: msg('api.notJson'), hint: `${(error as Error).message}.` }
   }
 }

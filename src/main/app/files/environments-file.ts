@@ -1,16 +1,16 @@
 import { lstat, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { parse, stringify, YAMLError } from 'yaml'
+import { stringify, YAMLError } from 'yaml'
 import { documentOf, parseEnvironments } from '../../../shared/environments/environment-schema.ts'
 import { ENVIRONMENTS_FILE as file, type Environment } from '../../../shared/environments/environment.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/project.ts'
-import { messageOfField } from '../../../shared/messages/message.ts'
-import { isStackOverflow, tooDeep } from '../../../shared/plain-input.ts'
 import { editedText } from '../../project/edit-text.ts'
 import { requireFolder, writeAtomically } from '../../project/folder-files.ts'
 import { decodeText, isEncodingProblem } from '../../../shared/text-encoding.ts'
 import { encodedLike } from '../../project/file-encoding.ts'
+import { TASK_LIMITS } from '../../../shared/input-limits.ts'
+import { valueOfYaml } from '../../../shared/task-text/yaml-document.ts'
 
 /** Environments as they were read, and the way to store changes to them. */
 export interface EnvironmentSource {
@@ -50,14 +50,13 @@ async function readYaml(path: string): Promise<{ bytes: Buffer | null; text: str
     return {
       bytes,
       text,
-      document: parse(text, { schema: 'failsafe', customTags: ['null'], merge: true, logLevel: 'error' }),
+      document: valueOfYaml(text, TASK_LIMITS, { schema: 'failsafe', customTags: ['null'], merge: true }),
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { bytes: null, text: '', document: null }
     if (error instanceof AppError && isEncodingProblem(error)) throw error
-    const reason = isStackOverflow(error)
-      ? messageOfField(tooDeep(), 'message')
-      : error instanceof YAMLError
+    const reason =
+      error instanceof YAMLError
         ? msg('environment.notYaml', { line: error.linePos?.[0].line ?? 1 })
         : errorReason(error)
     throw new AppError('bad-input', msg('environment.fileBroken', { file, reason }))

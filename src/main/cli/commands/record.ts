@@ -31,6 +31,8 @@ import type { IntoFlags } from './record-into.ts'
 import { firstSignal } from './signals.ts'
 import { writeTaskFile } from './task-files.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
+import { IMPORT_LIMITS } from '../../../shared/input-limits.ts'
+import { parseJson } from '../../../shared/json-text.ts'
 
 /** Commands that turn a recorded visit to a site into a task, including its dynamic values. */
 
@@ -104,7 +106,10 @@ export async function importRecording(source: string, flags: ReplayFlags): Promi
   const credentials = await otherUser(flags)
   collectGarbageEarly()
   const file = await openAsBlob(source)
-  const recording: unknown = JSON.parse(await textOfFile(file, basename(source), MAX_OF_RECORDING, { responses: true }))
+  const recording = parseJson(
+    await textOfFile(file, basename(source), MAX_OF_RECORDING, { responses: true }),
+    IMPORT_LIMITS,
+  )
   return writeRecorded(recording, credentials, flags)
 }
 

@@ -1,4 +1,6 @@
 import type { RequestSpec } from '../../../shared/task/task.ts'
+import { IMPORT_LIMITS } from '../../../shared/input-limits.ts'
+import { parseJson } from '../../../shared/json-text.ts'
 
 /**
  * Reads documents of other programs, whose structure is not guaranteed. A value of an unexpected type counts as
@@ -34,9 +36,10 @@ export function member(value: unknown, name: string): unknown {
   return Object.hasOwn(object, name) ? object[name] : undefined
 }
 
+/** False beyond the limits of an import, so that such a body stays a text. */
 export function isJson(written: string): boolean {
   try {
-    JSON.parse(written)
+    parseJson(written, IMPORT_LIMITS)
     return true
   } catch {
     return false

@@ -17,6 +17,8 @@ import {
 } from '../../../shared/imports/request-lines.ts'
 import { MAX_STEPS } from '../../../shared/task/steps/steps.ts'
 import { taskOfLongList } from './long-list.ts'
+import { IMPORT_LIMITS } from '../../../shared/input-limits.ts'
+import { parseJson } from '../../../shared/json-text.ts'
 
 /**
  * Converts vegeta targets in the http and the JSON format (`vegeta attack -format`), plain URLs and access logs. In a
@@ -43,7 +45,7 @@ export function isVegetaTargets(content: string): boolean {
 /** vegeta writes one object per line. Other single-line JSON documents have different keys. */
 function isJsonTarget(content: string): boolean {
   try {
-    const { method, url } = record(JSON.parse(/^[^\n]{2,1048576}(?=\n|$)/.exec(content)?.[0] ?? ''))
+    const { method, url } = record(parseJson(/^[^\n]{2,1048576}(?=\n|$)/.exec(content)?.[0] ?? '', IMPORT_LIMITS))
     return typeof method === 'string' && typeof url === 'string'
   } catch {
     return false
@@ -150,7 +152,7 @@ function jsonTargets(lines: readonly string[]): Target[] {
 function jsonTarget(line: string, index: number): Target {
   let value: unknown
   try {
-    value = JSON.parse(line)
+    value = parseJson(line, IMPORT_LIMITS)
   } catch (error) {
     throw refusal(
       msg('vegeta.notObject', { line: index + 1, reason: (error as Error).message.slice(0, 100) }),

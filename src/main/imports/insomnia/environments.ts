@@ -4,6 +4,7 @@ import { list, record, text, type Foreign } from '../common/foreign.ts'
 import { refusal, type ImportOptions } from '../common/notes.ts'
 import { DeclaredVariables } from '../postman/declared.ts'
 import { isInsomnia, readInsomnia, type InsomniaFile } from './tree.ts'
+import { IMPORT_LIMITS } from '../../../shared/input-limits.ts'
 
 /** Variables by their path: `api.url`, `users.0`. */
 export type Variables = ReadonlyMap<string, string>
@@ -91,10 +92,11 @@ function namedEnvironment(chosen: string, others: InsomniaFile['others']): Forei
 
 /** Reads variables from an Insomnia or Postman environment, or from a plain object. */
 async function variablesOfFile(content: string): Promise<Foreign> {
-  const { parse } = await import('yaml')
+  const { parseYaml } = await import('../../../shared/task-text/yaml-document.ts')
+  const parsed = parseYaml(content, IMPORT_LIMITS, { logLevel: 'silent', path: 'environments' })
   let document: Foreign = {}
   try {
-    document = record(parse(content, { maxAliasCount: 0, logLevel: 'silent' }))
+    document = record(parsed.document.toJS({ maxAliasCount: 0 }))
   } catch {
     // The file is refused below.
   }

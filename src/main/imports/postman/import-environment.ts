@@ -10,6 +10,8 @@ import { secretVariableName } from '../../../shared/task/secrets/system-variable
 import { list, record, text } from '../common/foreign.ts'
 import { uniqueName } from '../common/names.ts'
 import { DeclaredVariables, resolvedText, taskVariableName } from './declared.ts'
+import { IMPORT_LIMITS } from '../../../shared/input-limits.ts'
+import { requireJsonWithin } from '../../../shared/json-text.ts'
 
 /** Usual names of the variable that holds the server of a collection. */
 const SERVER = /^(?:api_?)?(?:base_?)?(?:ur[il]|host|server|endpoint|base)$/i
@@ -20,6 +22,7 @@ const SERVER = /^(?:api_?)?(?:base_?)?(?:ur[il]|host|server|endpoint|base)$/i
  * @param existing if one of these has the same name, the values are added to it.
  */
 export function importEnvironment(content: string, existing: readonly Environment[]): EnvironmentChange {
+  requireJsonWithin(content, IMPORT_LIMITS)
   if (!isPostmanEnvironmentText(content)) throw new AppError('bad-input', msg('environment.notPostman'))
   const document = record(JSON.parse(content))
   const name = uniqueName(text(document['name']) ?? '', [], 'Postman')

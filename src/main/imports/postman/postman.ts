@@ -18,6 +18,8 @@ import { plainSteps } from './plain.ts'
 import { RequestNotes } from './request-notes.ts'
 import { postmanHead, urlOf, type AdapterCode, type Conversion, type Converted, type PlainLines } from './request.ts'
 import { isEmptyUrl } from './url.ts'
+import { IMPORT_LIMITS } from '../../../shared/input-limits.ts'
+import { requireJsonWithin } from '../../../shared/json-text.ts'
 
 /**
  * Converts a Postman collection (v2.0, v2.1) to requests in the order of the collection. Its scripts become the code
@@ -223,6 +225,7 @@ function readEnvironments(files: readonly string[] = []): Environments {
 }
 
 function environmentOf(content: string): Foreign {
+  requireJsonWithin(content, IMPORT_LIMITS, 'environments')
   let document: Foreign = {}
   try {
     document = record(JSON.parse(content))

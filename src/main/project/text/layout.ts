@@ -1,7 +1,9 @@
-import { isCollection, isPair, isScalar, isSeq, parseDocument, visit } from 'yaml'
+import { isCollection, isPair, isScalar, isSeq, visit } from 'yaml'
 import type { Document, Pair, ParsedNode, YAMLMap, YAMLSeq } from 'yaml'
 import { keepDigitsOfTask } from '../../../shared/imports/yaml-numbers.ts'
 import type { Key } from './origins.ts'
+import { LimitError, TASK_LIMITS } from '../../../shared/input-limits.ts'
+import { parseYaml } from '../../../shared/task-text/yaml-document.ts'
 
 export type Collection = YAMLMap.Parsed | YAMLSeq.Parsed
 type Item = ParsedNode | Pair<ParsedNode, ParsedNode | null>
@@ -36,9 +38,15 @@ export class Layout {
   readonly lineEnd: string
   #entries: Map<string, Entry> | undefined
 
-  /** Null if the syntax is wrong. Aliases may lack their anchors. */
+  /** Null if the syntax is wrong, or a limit is exceeded. Aliases may lack their anchors. */
   static of(text: string): Layout | null {
-    const document = parseDocument(text, { merge: true, keepSourceTokens: true, logLevel: 'error' })
+    let document: Document.Parsed
+    try {
+      document = parseYaml(text, TASK_LIMITS, { merge: true, keepSourceTokens: true }).document
+    } catch (error) {
+      if (error instanceof LimitError) return null
+      throw error
+    }
     if (document.errors.length > 0) return null
     keepDigitsOfTask(document, visit)
     return new Layout(text, document)

@@ -3,7 +3,9 @@ import { messagesOf } from '../message.ts'
 /** Messages that several areas use. */
 export const common = {
   'notice.text': '{text}',
-  'input.tooManyValues': 'The input has more than {most} values.',
+  'input.tooManyValues': 'The input has more than {most} objects and lists.',
+  'input.tooLong': 'The input has more than {most} MiB of text.',
+  'file.exportLess': 'Export a smaller part.',
   'input.keepDataInFiles': 'A task is a small document; put large data into files.',
   'input.tooDeep': 'The input is nested more than {most} levels deep.',
   'input.nestLess': 'Put fewer lists and objects inside each other.',

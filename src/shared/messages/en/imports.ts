@@ -346,7 +346,6 @@ export const imports = {
   'file.packingUnknown': 'its compression method is not supported',
   'file.unpackAndImport': 'Unpack it and import the file in it.',
   'file.over4GiB': '{name} is larger than 4 GiB.',
-  'file.exportLess': 'Export a smaller part.',
   'file.recordingTooLarge': '{name} is larger than {most} MiB, even without its responses.',
   'file.runTooLarge': '{name} is larger than {most} MiB.',
   'file.over32MiB': '{name} is larger than 32 MiB.',
@@ -355,9 +354,6 @@ export const imports = {
   'import.jsonBroken': 'This is not {format}, because its JSON is not valid. {reason}',
   'import.exportAgain': 'Export it again; the file may be incomplete.',
   'import.neitherJsonNorYaml': 'This is not {format}: it is neither JSON nor YAML. {reason}',
-  'import.tooManyValues': 'The file has more than {most} objects and lists.',
-  'import.tooDeep': 'The file is nested more than {most} levels deep.',
-  'import.exportFileAgain': 'Export the file again.',
   'import.formats':
     'You can import: a curl command, HAR, OpenAPI 3, Swagger 2, Postman collection v2 or folder, Bruno collection, .http file, Insomnia export, k6 options as JSON, vegeta targets, a list of URLs, an access log, JMeter test plan, Artillery test script, Taurus configuration.',
   'collection.none': 'The folder {folder} contains no collection.',

@@ -2,7 +2,9 @@ import type { common as english } from '../en/common.ts'
 
 export const common: Record<keyof typeof english, string> = {
   'notice.text': '{text}',
-  'input.tooManyValues': '输入超过{most}个值。',
+  'input.tooManyValues': '输入中的对象和列表超过{most}个。',
+  'input.tooLong': '输入的文本超过{most} MiB。',
+  'file.exportLess': '请导出较小的部分。',
   'input.keepDataInFiles': '任务应为小文档；数据请放入文件。',
   'input.tooDeep': '输入嵌套超过{most}层。',
   'input.nestLess': '请减少列表和对象的嵌套层数。',

@@ -303,7 +303,6 @@ export const imports: Record<keyof typeof english, string> = {
   'file.packingUnknown': '压缩方式不常见',
   'file.unpackAndImport': '请解压后导入其中的文件。',
   'file.over4GiB': '{name}超过 4 GiB。',
-  'file.exportLess': '请导出较小的部分。',
   'file.recordingTooLarge': '{name}去掉响应内容后仍超过 {most} MiB。',
   'file.runTooLarge': '{name}超过 {most} MiB。',
   'file.over32MiB': '{name}超过 32 MiB。',
@@ -312,9 +311,6 @@ export const imports: Record<keyof typeof english, string> = {
   'import.jsonBroken': '这不是{format}：JSON 已损坏。{reason}',
   'import.exportAgain': '请重新导出；文件可能不完整。',
   'import.neitherJsonNorYaml': '这不是{format}：既不是 JSON 也不是 YAML。{reason}',
-  'import.tooManyValues': '文件中的对象和列表超过{most}个。',
-  'import.tooDeep': '文件嵌套超过{most}层。',
-  'import.exportFileAgain': '请重新导出该文件。',
   'import.formats':
     '可用：curl 命令、HAR、OpenAPI 3、Swagger 2、Postman collection v2 或文件夹、Bruno 集合、.http 文件、Insomnia 导出文件、JSON 格式的 k6 选项、vegeta 目标、URL 列表、访问日志、JMeter 测试计划、Artillery 测试脚本、Taurus 配置。',
   'collection.none': '文件夹 {folder} 中没有集合。',

@@ -15,7 +15,7 @@ import {
   type CsvHeader,
   type CsvOptions,
 } from '../../csv.ts'
-import { isDeeperThan, joinPath } from '../../plain-input.ts'
+import { joinPath } from '../../plain-input.ts'
 import {
   delimiterOfOneColumn,
   isPadded,
@@ -33,6 +33,8 @@ import {
   statedEncodingProblem,
   type Encoding,
 } from '../../text-encoding.ts'
+import { ROW_LIMITS } from '../../input-limits.ts'
+import { requireJsonWithin } from '../../json-text.ts'
 
 /** The parsed text of a data file, or the problems found in it. */
 export type DataText = DataRows | { ok: false; problems: Problem[] }
@@ -51,8 +53,6 @@ const MAX_COLUMNS = 1000
 export const MAX_NAMED = 5
 /** The layout of a CSV file is taken from this many characters. */
 export const HEAD_CHARACTERS = 131_072
-/** Of a JSON line. */
-const MAX_LEVELS = 1000
 
 /** How to read the bytes of a data file. */
 export interface ByteOptions extends CsvOptions {
@@ -171,7 +171,6 @@ export function textOfValue(value: unknown): string {
 /** Parses a JSON line; null if it is not an object, or nested too deeply to be written again. */
 export function objectOf(line: string): Record<string, unknown> | null {
   const value = valueOf(line)
-  if (line.length > 2 * MAX_LEVELS && isDeeperThan(value, MAX_LEVELS)) return null
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as Record<string, unknown>)
     : null
@@ -187,7 +186,7 @@ export function lineProblem(path: string, line: number): Problem {
   return problem(
     path,
     msg('data.rowNotObject', { row: line.toLocaleString('en') }),
-    msg('data.rowExample', { most: MAX_LEVELS.toLocaleString('en') }),
+    msg('data.rowExample', { most: ROW_LIMITS.depth.toLocaleString('en') }),
   )
 }
 
@@ -267,6 +266,7 @@ function linesOf(text: string): string {
 
 function valueOf(text: string, parse: (text: string) => unknown = parseExactly): unknown {
   try {
+    if (text.length > 2 * ROW_LIMITS.depth) requireJsonWithin(text, ROW_LIMITS)
     return parse(text)
   } catch {
     return undefined

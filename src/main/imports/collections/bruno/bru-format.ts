@@ -2,6 +2,8 @@ import lang from '@usebruno/lang'
 import type { NamedValue } from '../../../../shared/task/bruno-plan.ts'
 import { list, number, record, text, type Foreign } from '../../common/foreign.ts'
 import type { Body, Format, Level, Script, TokenParameter } from './model.ts'
+import { IMPORT_LIMITS } from '../../../../shared/input-limits.ts'
+import { parseJson } from '../../../../shared/json-text.ts'
 
 /** Reads `.bru` files with Bruno's own parser, which refuses any block that it does not know. */
 
@@ -11,7 +13,7 @@ export const BRU_FORMAT: Format = {
   ofFolder: 'folder.bru',
   ofConfig: 'bruno.json',
   config(written) {
-    const { name, scripts, presets, proxy, clientCertificates } = record(JSON.parse(written))
+    const { name, scripts, presets, proxy, clientCertificates } = record(parseJson(written, IMPORT_LIMITS))
     const { enabled, inherit, disabled } = record(proxy)
     return {
       name: text(name),

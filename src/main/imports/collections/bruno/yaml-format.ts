@@ -1,11 +1,13 @@
 import { parseValueByDataType, toBool } from '@usebruno/common/utils'
-import { isScalar, parseDocument, Scalar, type Document } from 'yaml'
+import { isScalar, Scalar, type Document, type LineCounter } from 'yaml'
 import type { NamedValue, ScriptKind } from '../../../../shared/task/bruno-plan.ts'
 import { accounted, noteUnread, tracked } from '../../common/accounting.ts'
 import { list, number, record, text, type Foreign } from '../../common/foreign.ts'
 import { ImportNotes } from '../../common/notes.ts'
 import { enabled } from '../../postman/body.ts'
 import type { Body, Format, Level, Request, TokenParameter } from './model.ts'
+import { IMPORT_LIMITS } from '../../../../shared/input-limits.ts'
+import { parseYaml } from '../../../../shared/task-text/yaml-document.ts'
 
 /** Reads the files of OpenCollection as Bruno does. Its own parser of them would add a second YAML library and Faker. */
 
@@ -78,12 +80,13 @@ export const YAML_FORMAT: Format = {
 
 class YamlFile {
   readonly content: Foreign
-  readonly #text: string
+  readonly #lines: LineCounter
   readonly #document: Document
 
   constructor(written: string) {
-    this.#text = written
-    this.#document = parseDocument(written, { prettyErrors: false })
+    const { document, lines } = parseYaml(written, IMPORT_LIMITS)
+    this.#lines = lines
+    this.#document = document
     const [error] = this.#document.errors
     if (error !== undefined) throw new Error(`it is not valid YAML in line ${this.#lineAt(error.pos[0])}`)
     this.content = tracked(record(this.#document.toJS()))
@@ -105,7 +108,7 @@ class YamlFile {
   }
 
   #lineAt(offset: number): number {
-    return this.#text.slice(0, offset).split('\n').length
+    return this.#lines.linePos(offset).line
   }
 }
 

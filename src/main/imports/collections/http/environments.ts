@@ -5,6 +5,8 @@ import { isRecord } from '../../../../shared/records.ts'
 import type { CollectionFiles } from '../reader.ts'
 import { member, record, type Foreign } from '../../common/foreign.ts'
 import type { ImportNotes } from '../../common/notes.ts'
+import { IMPORT_LIMITS } from '../../../../shared/input-limits.ts'
+import { parseJson } from '../../../../shared/json-text.ts'
 
 /** The environments around an .http file. Of each kind of file, the nearest one in its folder or above counts. */
 
@@ -124,7 +126,9 @@ export class EnvironmentFiles {
 
   #json(name: string): Foreign {
     try {
-      return record(JSON.parse(stripJsonComments(this.#nearest(name)?.trim() || '{}', { trailingCommas: true })))
+      return record(
+        parseJson(stripJsonComments(this.#nearest(name)?.trim() || '{}', { trailingCommas: true }), IMPORT_LIMITS),
+      )
     } catch {
       this.#unread.push(name)
       return {}

@@ -1,7 +1,9 @@
-import { LineCounter, parseDocument, visit } from 'yaml'
+import { visit } from 'yaml'
 import { msg } from '../../../../shared/messages/en/imports.ts'
 import { list, record, text, type Foreign } from '../../common/foreign.ts'
 import { refusal } from '../../common/notes.ts'
+import { IMPORT_LIMITS, LimitError } from '../../../../shared/input-limits.ts'
+import { parseYaml, type ParsedYaml } from '../../../../shared/task-text/yaml-document.ts'
 
 /** The YAML files of Postman, and the lists in them. */
 
@@ -13,10 +15,17 @@ export interface Entry {
 
 /** Returns the reason if the text is no YAML object. It does not quote the text, which may hold secrets. */
 export function postmanDocument(content: string): Foreign | string {
-  const lineCounter = new LineCounter()
-  const document = parseDocument(content, { lineCounter, prettyErrors: false, logLevel: 'silent' })
+  try {
+    return fieldsOf(parseYaml(content, IMPORT_LIMITS, { logLevel: 'silent' }))
+  } catch (error) {
+    if (error instanceof LimitError) return error.message.replace(/\.$/, '')
+    throw error
+  }
+}
+
+function fieldsOf({ document, lines }: ParsedYaml): Foreign | string {
   const [error] = document.errors
-  if (error !== undefined) return `line ${lineCounter.linePos(error.pos[0]).line} is not valid YAML`
+  if (error !== undefined) return `line ${lines.linePos(error.pos[0]).line} is not valid YAML`
   const unquoted: number[] = []
   visit(document, {
     // Postman's values are texts, so `007` and long ids keep their digits.
@@ -27,7 +36,7 @@ export function postmanDocument(content: string): Foreign | string {
       if (key === 'key') unquoted.push(node.range?.[0] ?? 0)
     },
   })
-  if (unquoted[0] !== undefined) return `the variable in line ${lineCounter.linePos(unquoted[0]).line} needs quotes`
+  if (unquoted[0] !== undefined) return `the variable in line ${lines.linePos(unquoted[0]).line} needs quotes`
   try {
     // An alias may contain itself, which JSON refuses.
     const value: unknown = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 100 })))

@@ -2,6 +2,7 @@ import sax from 'sax'
 import { msg } from '../../../../shared/messages/en/imports.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
 import { refusal } from '../../common/notes.ts'
+import { LimitError, tooDeep, tooLarge, XML_LIMITS } from '../../../../shared/input-limits.ts'
 
 /** An element of an XML document. */
 export interface XmlNode {
@@ -11,9 +12,6 @@ export interface XmlNode {
   /** The text directly inside this element. */
   text: string
 }
-
-const MAX_DEPTH = 200
-const MAX_ELEMENTS = 2_000_000
 
 /**
  * Parses an XML document. Entities that the document defines are never expanded, and nothing is loaded. Throws AppError
@@ -27,10 +25,8 @@ export function readXml(text: string, what: Text): XmlNode {
   let broken: string | null = null
   const parser = sax.parser(true)
   parser.onopentag = ({ name, attributes }) => {
-    if (open.length > MAX_DEPTH)
-      throw refusal(msg('import.tooDeep', { most: MAX_DEPTH }), msg('import.exportFileAgain'))
-    if (++elements > MAX_ELEMENTS)
-      throw refusal(msg('import.tooManyValues', { most: MAX_ELEMENTS.toLocaleString('en') }), msg('file.exportLess'))
+    if (open.length > XML_LIMITS.depth) throw new LimitError(tooDeep(XML_LIMITS, 'text'))
+    if (++elements > XML_LIMITS.collections) throw new LimitError(tooLarge(XML_LIMITS, 'text'))
     const node: XmlNode = { tag: name, attributes, children: [], text: '' }
     open.at(-1)!.children.push(node)
     open.push(node)

@@ -1,20 +1,21 @@
-import { isMap, isNode, isSeq, LineCounter, parseDocument } from 'yaml'
-import { isStackOverflow, joinPath } from '../../../../shared/plain-input.ts'
+import { isMap, isNode, isSeq } from 'yaml'
+import { joinPath } from '../../../../shared/plain-input.ts'
+import { LimitError, TASK_LIMITS } from '../../../../shared/input-limits.ts'
+import { parseYaml } from '../../../../shared/task-text/yaml-document.ts'
 
 /**
  * Returns a function that finds the line of a problem in a YAML or JSON text, by its path such as `steps[1].request.url`
  * or `line 4`. A field that is missing gets the line of its nearest parent.
  */
 export function lineFinder(text: string): (path: string) => number {
-  const lineCounter = new LineCounter()
-  let contents: unknown
   try {
-    contents = parseDocument(text, { lineCounter, logLevel: 'silent' }).contents
+    const { document, lines } = parseYaml(text, TASK_LIMITS, { logLevel: 'silent' })
+    return (path) =>
+      Number(/\bline (\d+)$/.exec(path)?.[1] ?? lines.linePos(offsetOf(path, document.contents, '') ?? 0).line)
   } catch (error) {
-    if (!isStackOverflow(error)) throw error
+    if (error instanceof LimitError) return () => 1
+    throw error
   }
-  return (path) =>
-    Number(/\bline (\d+)$/.exec(path)?.[1] ?? lineCounter.linePos(offsetOf(path, contents, '') ?? 0).line)
 }
 
 function offsetOf(wanted: string, node: unknown, path: string): number | undefined {
