@@ -1,12 +1,11 @@
 import { defaultTreeAdapter, parse, type DefaultTreeAdapterTypes as Tree } from 'parse5'
+import { MAX_PAGE_DEPTH } from '../../shared/input-limits.ts'
 
 /** What the text and the inert copy of an HTML page have in common. */
 
 export type PageNode = Tree.ChildNode
 export type PageElement = Tree.Element
 
-/** Parsing takes quadratic time in the depth. Browsers stop nesting at about this depth too. */
-const MAX_DEPTH = 512
 const HTML = 'http://www.w3.org/1999/xhtml'
 /** Elements whose content a reader does not see, or which needs scripts or the network. */
 const UNSEEN = new Set(
@@ -26,7 +25,7 @@ export function pageTree(source: string, hasPlaces = false): { nodes: PageNode[]
     ...defaultTreeAdapter,
     createDocument: () => document,
     onItemPush() {
-      if (++depth > MAX_DEPTH) throw new TooDeep()
+      if (++depth > MAX_PAGE_DEPTH) throw new TooDeep()
     },
     onItemPop: () => void depth--,
   }

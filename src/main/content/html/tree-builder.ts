@@ -3,12 +3,15 @@ import { foreignContent, html, InsertionMode, Parser, Token } from 'parse5'
 import type { Htmlparser2TreeAdapterMap } from 'parse5-htmlparser2-tree-adapter'
 import { appendChild, appendText, createElement, type ReadText } from './light-nodes.ts'
 import { codeAt, Tag } from './tag.ts'
+import { MAX_PAGE_DEPTH } from '../../../shared/input-limits.ts'
 
-const { CHARACTER, WHITESPACE_CHARACTER } = Token.TokenType
+const { CHARACTER, END_TAG, WHITESPACE_CHARACTER } = Token.TokenType
 const { IN_BODY, IN_CELL, IN_CAPTION, IN_TEMPLATE, TEXT, IN_SELECT, IN_SELECT_IN_TABLE } = InsertionMode
 const LINE_FEED = 0x0a
 const AMPERSAND = 0x26
 const GREATER_THAN = 0x3e
+/** Each paragraph opens all earlier `<b>` and the like again that were left open, which can square the size of a page. */
+const MAX_REOPENED = 100_000
 
 /** In the body, the end tag of the innermost open element does nothing but close it, if it is one of these. */
 const SIMPLY_CLOSED = idsOf(
@@ -36,6 +39,21 @@ const SPACES_OR_WORD = /([ \n\t\f\r]+)|[^ \n\t\f\r]+/y
  * parse5 calls this class internal. So a test fails when its code changes, and these methods must be compared with it.
  */
 export class TreeBuilder extends Parser<Htmlparser2TreeAdapterMap> {
+  #reopened = 0
+
+  /** At the greatest depth, an element is put beside the innermost one instead of into it, as in a browser. */
+  override onStartTag(token: Token.TagToken): void {
+    if (this.openElements.stackTop + 1 >= MAX_PAGE_DEPTH) this.#closeInnermost()
+    super.onStartTag(token)
+  }
+
+  override _reconstructActiveFormattingElements(): void {
+    if (this.#reopened > MAX_REOPENED) return
+    const before = this.openElements.stackTop
+    super._reconstructActiveFormattingElements()
+    this.#reopened += this.openElements.stackTop - before
+  }
+
   override _appendElement(token: Token.TagToken, namespace: html.NS): void {
     this.#attach(token, namespace)
   }
@@ -83,6 +101,24 @@ export class TreeBuilder extends Parser<Htmlparser2TreeAdapterMap> {
     if (!this.skipNextNewLine && this.#prepareForAnyText())
       appendText(this.openElements.currentTmplContentOrNode, page, read, from, to)
     else this.#onWords(read(page, from, to))
+  }
+
+  /** Uses end tags, so that the state of tables and lists of options stays right. One start tag can open several elements. */
+  #closeInnermost(): void {
+    const { openElements } = this
+    for (let left = openElements.stackTop + 2 - MAX_PAGE_DEPTH; left > 0; left--) {
+      const tagName = (openElements.current as Element).name.toLowerCase()
+      const tagID = html.getTagID(tagName)
+      this.onEndTag({
+        type: END_TAG,
+        tagName,
+        tagID,
+        selfClosing: false,
+        ackSelfClosing: false,
+        attrs: [],
+        location: null,
+      })
+    }
   }
 
   /** Returns false unless the tag is `<svg>` in the body, or an ordinary element in SVG. */
