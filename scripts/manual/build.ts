@@ -1,9 +1,10 @@
 // Builds the manual with VitePress into the folder that the argument names. The Markdown and its index go along, for `stampede docs`.
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
+import { brotliCompressSync, constants } from 'node:zlib'
 import { build } from 'vitepress'
 import { INDEX_FILE, textOfIndex } from '../../src/main/cli/input/manual-index.ts'
-import { indexOf } from '../../src/main/cli/input/manual-search.ts'
+import { termsOfManual } from '../../src/main/cli/input/manual-search.ts'
 import { readSections } from '../../src/main/cli/input/manual-topic.ts'
 
 const root = join(import.meta.dirname, '..', '..')
@@ -24,7 +25,11 @@ try {
     mkdirSync(dirname(join(outDir, page)), { recursive: true })
     cpSync(join(copy, page), join(outDir, page))
   }
-  writeFileSync(join(outDir, INDEX_FILE), textOfIndex(indexOf(readSections(outDir))))
+  const index = textOfIndex(termsOfManual(readSections(outDir)))
+  writeFileSync(
+    join(outDir, INDEX_FILE),
+    brotliCompressSync(index, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }),
+  )
 } finally {
   rmSync(copy, { recursive: true, force: true })
 }

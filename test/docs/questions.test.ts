@@ -1,16 +1,16 @@
 import { fileURLToPath } from 'node:url'
 import MiniSearch from 'minisearch'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { readIndex, textOfIndex } from '../../src/main/cli/input/manual-index.ts'
-import { indexOf, PAGES, searchOf } from '../../src/main/cli/input/manual-search.ts'
+import { readIndex, textOfIndex, wholeIndex } from '../../src/main/cli/input/manual-index.ts'
+import { PAGES, searchOf, termsOfManual } from '../../src/main/cli/input/manual-search.ts'
 import { SYNONYMS } from '../../src/main/cli/input/manual-synonyms.ts'
 import { readSections } from '../../src/main/cli/input/manual-topic.ts'
 import { termsOf } from '../../src/main/cli/input/manual-words.ts'
 import { topicOf } from '../../src/shared/results/manual-links.ts'
 
 const sections = readSections(fileURLToPath(new URL('../../docs', import.meta.url)))
-const index = indexOf(sections)
-const search = searchOf(sections, index)
+const terms = termsOfManual(sections)
+const search = searchOf(sections, wholeIndex(terms))
 const firstThree = (question: string): string[] =>
   search(question)
     .slice(0, 3)
@@ -96,7 +96,7 @@ test('each synonym leads to words that the manual has', () => {
 })
 
 test('the stored index gives the same answers, and loads only the terms of a question', () => {
-  const stored = searchOf(sections, readIndex(textOfIndex(index)))
+  const stored = searchOf(sections, readIndex(textOfIndex(terms)))
   const [add, load] = [vi.spyOn(MiniSearch.prototype, 'add'), vi.spyOn(MiniSearch, 'loadJS')]
   onTestFinished(() => void vi.restoreAllMocks())
   expect(stored('how do I log in once per user')).toEqual(search('how do I log in once per user'))

@@ -3,6 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { brotliDecompressSync } from 'node:zlib'
 import { AppError } from '../../../shared/errors.ts'
 import { manualUrl, topicOf } from '../../../shared/results/manual-links.ts'
 import { listen } from '../../api/http/listen.ts'
@@ -28,7 +29,7 @@ const EXCERPT_LENGTH = 110
  */
 export async function docs(topic: string, { print = false, port }: DocsFlags, screens: URL): Promise<number> {
   const folder = join(fileURLToPath(screens), 'manual')
-  const index = (): ManualIndex => readIndex(readFileSync(join(folder, INDEX_FILE), 'utf8'))
+  const index = (): ManualIndex => readIndex(brotliDecompressSync(readFileSync(join(folder, INDEX_FILE))).toString())
   const [section, ...others] = findSections(readSections(folder), topic.trim() || 'index', index)
   if (section === undefined)
     throw new AppError('bad-input', `The manual has nothing about "${topic}".`, {

@@ -1,7 +1,7 @@
 // The search of the manual, for `stampede docs` and for the site. It runs in the browser too.
 import { topicOf, type ManualLink } from '../../../shared/results/manual-links.ts'
 import { sum } from '../../../shared/sum.ts'
-import { indexOfTexts, type ManualIndex, type PartOfIndex } from './manual-index.ts'
+import { wholeIndex, type ManualIndex, type ManualTerms, type PartOfIndex } from './manual-index.ts'
 import { readQuestion, type Question, type Wording } from './manual-question.ts'
 import { neighboursOf, stemOf, termsOf, wordsOf } from './manual-words.ts'
 
@@ -38,17 +38,14 @@ export const PAGES = {
 }
 const LINK = /\[([^[\]]+)\]\(([^)]*)\)/g
 
-/** The slow part of a search. The build of the manual stores its result for `stampede docs`. */
-export function indexOf(sections: readonly Searched[]): ManualIndex {
+/** Cuts the manual into terms. That is slow, so its build stores them for `stampede docs`. */
+export function termsOfManual(sections: readonly Searched[]): ManualTerms {
   const { labelsOf, titles, passages } = outlineOf(sections)
-  const bySection = indexOfTexts(
-    sections.map((one) =>
-      [one.title, one.title, titles.get(one.page), ...new Set(labelsOf(one)), one.ownText.replace(LINK, '$1')].join(
-        '\n',
-      ),
-    ),
+  const cut = (...lines: (string | undefined)[]): string => termsOf(lines.join('\n')).join(' ')
+  const ofSections = sections.map((one) =>
+    cut(one.title, one.title, titles.get(one.page), ...new Set(labelsOf(one)), one.ownText.replace(LINK, '$1')),
   )
-  const byPassage = indexOfTexts(passages.map(({ owner, text }) => `${sections[owner]!.title}\n${text}`))
+  const ofPassages = passages.map(({ owner, text }) => cut(sections[owner]!.title, text))
   const counts = new Map<string, number>()
   for (const { ownText } of sections)
     for (const term of new Set(termsOf(ownText))) counts.set(term, (counts.get(term) ?? 0) + 1)
@@ -57,7 +54,7 @@ export function indexOf(sections: readonly Searched[]): ManualIndex {
       .filter(({ page }) => weightOf(page) > 0.5)
       .flatMap((one) => [one.title, ...labelsOf(one)].flatMap(termsOf)),
   )
-  return { bySection: () => bySection, byPassage: () => byPassage, counts, subjects }
+  return { sections: ofSections, passages: ofPassages, counts: [...counts], subjects: [...subjects] }
 }
 
 interface Outline {
@@ -80,7 +77,7 @@ function outlineOf(sections: readonly Searched[]): Outline {
 /** The function finds the sections that answer a question, the best first. */
 export function searchOf<S extends Searched>(
   sections: readonly S[],
-  { bySection, byPassage, counts, subjects }: ManualIndex = indexOf(sections),
+  { bySection, byPassage, counts, subjects }: ManualIndex = wholeIndex(termsOfManual(sections)),
 ): (question: string) => Match<S>[] {
   const { labelsOf, titles, passages } = outlineOf(sections)
   const rarityOf = (term: string): number => Math.log(1 + sections.length / (counts.get(term) ?? 1))
@@ -196,7 +193,12 @@ function nearTerms(indexWith: PartOfIndex, term: string): string[] {
 
 /** Each part counts once, with its best wording, so that many synonyms do not outweigh the other words. */
 function scoresOf(indexWith: PartOfIndex, parts: readonly Wording[][]): Map<number, number> {
-  const wanted = new Set(parts.flat().flatMap(({ terms }) => [...terms, ...neighboursOf(terms)]))
+  const wanted = new Set(
+    parts
+      .flat()
+      .flatMap(({ terms }) => [...terms, ...neighboursOf(terms)])
+      .flatMap((term) => [term, ...term.split(' ')]),
+  )
   const index = indexWith((term) => wanted.has(term))
   const totals = new Map<number, number>()
   const found = (term: string): Map<number, number> =>
