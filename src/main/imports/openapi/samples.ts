@@ -161,9 +161,9 @@ export class Samples {
     const max = number(schema.get('maxProperties')) ?? Infinity
     let optionalLeft = attempt.around.length <= attempt.optionalDepth ? max - required.size : 0
     const more = schema.get('additionalProperties')
-    if (properties.size === 0 && typeof more === 'object') properties.set('key', [more])
+    const sent = properties.size === 0 && typeof more === 'object' ? new Map([['key', [more]]]) : properties
     const members = new Map<string, unknown>()
-    for (const [name, written] of properties) {
+    for (const [name, written] of sent) {
       const isNeeded = required.has(name) || name === discriminator?.name
       if (!isNeeded && optionalLeft <= 0) continue
       const property = this.schemaOf(...written)

@@ -17,6 +17,8 @@ export class Schema {
   readonly #excluded = new Set<string>()
   /** The name of the referenced schema. A discriminator selects an alternative by this name. */
   #reference: string | undefined
+  /** What was derived from the parts. One schema is asked for each of its values in each body. */
+  readonly #known = new Map<string, unknown>()
 
   /** @param written the schemas that apply to one value, as the document has them. */
   constructor(written: readonly unknown[], document: OpenApiDocument) {
@@ -50,6 +52,10 @@ export class Schema {
     for (const name of list(member(schema, 'required'))) this.#excluded.add(text(name) ?? '')
   }
 
+  #once<T>(name: string, derive: () => T): T {
+    return this.#known.getOrInsertComputed(name, derive) as T
+  }
+
   get(keyword: string): unknown {
     return this.#parts.findLast((part) => (part[keyword] ?? null) !== null)?.[keyword]
   }
@@ -61,6 +67,10 @@ export class Schema {
 
   /** The type that is declared or that the keywords suggest; of several, the first that is not `null`. */
   get type(): string | undefined {
+    return this.#once('type', () => this.#type())
+  }
+
+  #type(): string | undefined {
     const declared = [this.get('type')].flat().find((one) => one !== 'null')
     if (typeof declared === 'string') return declared.toLowerCase()
     const has = (...keywords: string[]): boolean => keywords.some((one) => this.get(one) !== undefined)
@@ -71,7 +81,10 @@ export class Schema {
   }
 
   get isOnlyNull(): boolean {
-    return this.all('const').includes(null) || [this.get('type')].flat().every((one) => one === 'null')
+    return this.#once(
+      'isOnlyNull',
+      () => this.all('const').includes(null) || [this.get('type')].flat().every((one) => one === 'null'),
+    )
   }
 
   get isNullable(): boolean {
@@ -82,6 +95,10 @@ export class Schema {
 
   /** A value that the document gives. Undefined if there is none. */
   get example(): unknown {
+    return this.#once('example', () => this.#example())
+  }
+
+  #example(): unknown {
     const values = [this.get('const'), this.get('example'), list(this.get('examples'))[0], this.get('default')]
     return [...values, ...list(this.get('enum'))].find((value) => (value ?? null) !== null && this.allows(value))
   }
@@ -100,11 +117,18 @@ export class Schema {
   }
 
   get required(): ReadonlySet<string> {
-    return new Set(this.all('required').flatMap((names) => list(names).flatMap((name) => text(name) ?? [])))
+    return this.#once(
+      'required',
+      () => new Set(this.all('required').flatMap((names) => list(names).flatMap((name) => text(name) ?? []))),
+    )
   }
 
   /** The schemas of each property that may be sent. */
-  get properties(): Map<string, unknown[]> {
+  get properties(): ReadonlyMap<string, readonly unknown[]> {
+    return this.#once('properties', () => this.#properties())
+  }
+
+  #properties(): Map<string, unknown[]> {
     const found = new Map<string, unknown[]>()
     for (const [name, schema] of this.all('properties').flatMap((one) => Object.entries(record(one))))
       if (schema !== false) found.set(name, [...(found.get(name) ?? []), schema])
@@ -137,6 +161,8 @@ export class Schema {
   }
 
   #contents(): unknown[] {
-    return ['properties', 'items', 'additionalProperties'].flatMap((keyword) => this.all(keyword))
+    return this.#once('contents', () =>
+      ['properties', 'items', 'additionalProperties'].flatMap((keyword) => this.all(keyword)),
+    )
   }
 }
