@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { Alias, parseDocument, Parser } from 'yaml'
+import { recordingsWith } from '../../src/main/app/recordings.ts'
 import { postmanDocument } from '../../src/main/imports/collections/postman-yaml/documents.ts'
 import { importText } from '../../src/main/imports/import-text.ts'
 import { importEnvironment } from '../../src/main/imports/postman/import-environment.ts'
@@ -43,6 +44,7 @@ describe('depth is refused before the rest is parsed', () => {
     ['an import in YAML', 200, () => imported(YAML_TEXT)],
     ['a file of a Postman folder', 200, () => postmanDocument(YAML_TEXT)],
     ['a Postman environment', 200, () => importEnvironment(`{"values":${BRACKETS}}`, [])],
+    ['a recording', 200, () => recordingsWith(undefined).read(JSON_TEXT, {} as never)],
     ['a result', 200, () => parseSummary(JSON_TEXT, 'result.json')],
     ['an exported run', 200, () => parseRunBundle(JSON_TEXT)],
     ['a capacity search', 200, () => parseSearch(JSON_TEXT, 'search.json')],

@@ -2,6 +2,8 @@ import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
 import type { Recordings } from '../api/parts.ts'
 import type { RecordedBrowser } from '../record/record-site.ts'
+import { IMPORT_LIMITS } from '../../shared/input-limits.ts'
+import { requireJsonWithin } from '../../shared/json-text.ts'
 
 /** Opens a window with cookies of its own. @param insecure accepts any certificate. */
 export type OpenRecordedWindow = (options: { insecure: boolean }) => Promise<RecordedBrowser>
@@ -41,6 +43,7 @@ async function openBrowserHere({ insecure }: { insecure: boolean }): Promise<Rec
 }
 
 function parsed(text: string): unknown {
+  requireJsonWithin(text, IMPORT_LIMITS)
   try {
     return JSON.parse(text)
   } catch (cause) {
