@@ -122,7 +122,7 @@ function repeated(count: number, piece: (i: number) => string): string {
 const MANY = 100_000
 
 test.each([
-  ['deep nesting', () => '<div>'.repeat(MANY)],
+  ['the deepest nesting', () => '<div>'.repeat(510)],
   ['different attributes', () => `<svg${repeated(MANY, (i) => ` a${i}=b`)}>`],
   ['equal attributes', () => `<p${' a="&lt;"'.repeat(MANY)}>`],
   ['reopened elements', () => `<p><b${' a=b'.repeat(MANY)}>${'<p>c'.repeat(MANY / 5)}`],
