@@ -9,6 +9,7 @@ import { looksLikeTask } from '../../src/main/project/find-files.ts'
 import { parseSearch } from '../../src/shared/capacity/search-file.ts'
 import { textOfError } from '../../src/shared/error-text.ts'
 import { AppError } from '../../src/shared/errors.ts'
+import { textOfFile } from '../../src/shared/imports/file-text.ts'
 import { isForeignPlan } from '../../src/shared/imports/foreign-plan.ts'
 import { MAX_TASK_TEXT, TASK_LIMITS, tooLarge } from '../../src/shared/input-limits.ts'
 import { parseJson, topOfJson } from '../../src/shared/json-text.ts'
@@ -44,6 +45,7 @@ describe('depth is refused before the rest is parsed', () => {
     ['an import in YAML', 200, () => imported(YAML_TEXT)],
     ['a file of a Postman folder', 200, () => postmanDocument(YAML_TEXT)],
     ['a Postman environment', 200, () => importEnvironment(`{"values":${BRACKETS}}`, [])],
+    ['a file that is read in pieces', 200, () => textOfFile(new Blob([JSON_TEXT]), 'visit.har')],
     ['a recording', 200, () => recordingsWith(undefined).read(JSON_TEXT, {} as never)],
     ['a result', 200, () => parseSummary(JSON_TEXT, 'result.json')],
     ['an exported run', 200, () => parseRunBundle(JSON_TEXT)],
@@ -93,8 +95,8 @@ describe('JSON', () => {
     object: fc.dictionary(text, tie('any'), { maxKeys: 3 }),
   })).object
 
-  test('brackets and quotes in texts do not count', () => {
-    fc.assert(
+  test('brackets and quotes in texts do not count', async () => {
+    await fc.assert(
       fc.property(value, (object) => {
         const json = JSON.stringify(object)
         const read = expect(() => parseJson(json, { depth: 3, collections: Infinity }))

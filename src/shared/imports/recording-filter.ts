@@ -1,3 +1,5 @@
+import { IMPORT_LIMITS, LimitError, tooDeep } from '../input-limits.ts'
+
 /**
  * Removes everything from a HAR file that an import does not need, while the file is being read. Most of a recording
  * consists of response bodies, which are never sent. The result is still valid JSON. Other files pass unchanged.
@@ -101,7 +103,7 @@ export class RecordingFilter {
     return this.#isRecording
   }
 
-  /** Returns the part of the next chunk that is kept. */
+  /** Returns the part of the next chunk that is kept. Throws a {@link LimitError} if that is nested too deeply. */
   push(text: string): string {
     const kept: string[] = []
     let from = this.#string === 'dropped' || this.#dropped > 0 ? -1 : 0
@@ -183,6 +185,7 @@ export class RecordingFilter {
   }
 
   #open(isObject: boolean): void {
+    if (this.#levels.length === IMPORT_LIMITS.depth) throw new LimitError(tooDeep(IMPORT_LIMITS, 'text'))
     this.#levels.push({ rule: this.#rule, isObject })
     if (typeof this.#rule !== 'string' && this.#rule.members['mimeType'] === 'type') this.#type = ''
     this.#isKeyNext = isObject
