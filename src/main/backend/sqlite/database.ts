@@ -1,12 +1,12 @@
-import { existsSync, mkdirSync, statfsSync } from 'node:fs'
+import { accessSync, constants, existsSync, mkdirSync, statfsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite'
 import { crc32 } from 'node:zlib'
-import { errorReason } from '../../../shared/errors.ts'
+import { errorReason, type AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { inMemory, opened, openedToRead, removeSpareCopy } from './connection.ts'
-import { asAppError, fullDisk, isDamage, isOfStore, isRefusedWrite } from './errors.ts'
+import { asAppError, fullDisk, isDamage, isOfStore, isRefusedWrite, readOnlyFile } from './errors.ts'
 import { markAsDamaged, needsRepair, repair } from './repair.ts'
 import type { Row } from './rows.ts'
 
@@ -163,7 +163,7 @@ export class SqliteDatabase {
   /** If the file cannot be written, goes on with a copy in memory, which has its limits, tasks and baselines. */
   moveToMemoryIfUnwritable(): void {
     if (this.#isInMemory) return
-    const refusal = this.#refusal ?? (isFull(dirname(this.path)) ? fullDisk(this.path) : null)
+    const refusal = this.#refusal ?? refusalOf(this.path)
     if (refusal === null) return
     const copy = this.guarded(() => inMemory(this.#database))
     this.close()
@@ -217,6 +217,16 @@ export class SqliteDatabase {
     this.#mayRepair = !this.#isDamaged
     return !this.#isDamaged
   }
+}
+
+/** SQLite opens a file that it cannot write, and fails only at the first write. */
+function refusalOf(path: string): AppError | null {
+  try {
+    accessSync(path, constants.W_OK)
+  } catch {
+    return readOnlyFile(path)
+  }
+  return isFull(dirname(path)) ? fullDisk(path) : null
 }
 
 function isFull(folder: string): boolean {

@@ -49,6 +49,10 @@ export function fullDisk(path: string): AppError {
   return asAppError({ errcode: FULL }, path)
 }
 
+export function readOnlyFile(path: string): AppError {
+  return asAppError({ errcode: READONLY }, path)
+}
+
 export function asAppError(error: unknown, path: string): AppError {
   if (error instanceof AppError) return error
   const { reason, hint } = CAUSES[resultCode(error)] ?? { reason: errorReason(error), hint: msg('store.checkDisk') }

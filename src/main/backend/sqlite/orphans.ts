@@ -39,7 +39,7 @@ export async function closeOrphans(
     // A damaged run gets only an end, so that it can be deleted.
     if (run === null) database.run('UPDATE runs SET ended_at = started_at, state = NULL WHERE id = ?', id)
     else await closeOrphanedRun(store, run, new SqliteRunStates(database), unstored.has(id))
-    unstored.remove(id)
+    if (database.isWritableFile) unstored.remove(id)
   }
   const tasks = database
     .all('SELECT id, status, revision, owner FROM tasks')
