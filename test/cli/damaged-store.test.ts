@@ -26,7 +26,7 @@ test.for(['run', 'summary'])(
     expect(await command('history')).toMatchObject({ code: 0, stdout: expect.stringContaining(good.slice(-8)) })
     expect(await command('trend', 'shop', '--json')).toMatchObject({ code: 0, stderr: named })
     expect(await command('report', bad)).toMatchObject({ code: 2, stderr: named })
-    const compared = await run('--baseline', 'last', '--json')
+    const compared = await run('--baseline', 'last', '--json', '--quiet')
     expect(compared).toMatchObject({ code: 0, stderr: named })
     expect(compared.stderr).not.toContain('no earlier run')
 

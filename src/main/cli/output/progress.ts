@@ -19,11 +19,17 @@ interface Progress {
   close(): void
 }
 
-/** Loads the live view only if it is shown. The log lines of a script are notices; as in k6, `--quiet` keeps them. */
+/**
+ * Loads the live view only if it is shown. `--quiet` keeps the notices of failures, such as a result that is not stored.
+ * The log lines of a script are notices too; as in k6, it keeps them.
+ */
 export async function openProgress(
   options: { quiet: boolean; hasScript: boolean; color: boolean; language: Language } & LiveViewActions,
 ): Promise<Progress> {
-  if (options.quiet) return options.hasScript ? { ...SILENT, notice: plainProgress(options.language).notice } : SILENT
+  if (options.quiet) {
+    const { notice } = plainProgress(options.language)
+    return { ...SILENT, notice: (one) => void ((options.hasScript || one.level === 'bad') && notice(one)) }
+  }
   // A dumb terminal, as in Emacs and some CI systems, cannot move the cursor.
   if (!process.stderr.isTTY || process.env['TERM'] === 'dumb') return plainProgress(options.language)
   const [{ LiveView }, { isInBackground }] = await Promise.all([import('./live-view.ts'), import('./keys.ts')])
@@ -33,7 +39,7 @@ export async function openProgress(
 /** Time between two lines about the users that are created before the start. */
 const START_LINE_MS = 3000
 
-const SILENT: Progress = { show() {}, point() {}, notice() {}, close() {} }
+const SILENT: Omit<Progress, 'notice'> = { show() {}, point() {}, close() {} }
 
 const OF_NODES: ReadonlySet<RunEvent['kind']> = new Set([
   'node-joined',
