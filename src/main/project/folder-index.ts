@@ -8,12 +8,14 @@ import { decodeText, roughText } from '../../shared/text-encoding.ts'
 import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { lightSpec } from '../../shared/task/stored/large-texts.ts'
+import { VERSION } from '../../shared/version.ts'
 import { candidatesIn, looksLikeTask } from './find-files.ts'
 import { readInside, stampOf, statOf } from './folder-files.ts'
 import { isMissing } from './folder-record.ts'
+import { KeptList } from './kept-list.ts'
 import { Moves, type ListedFile } from './moves.ts'
 import type { ProjectMemory } from './project-memory.ts'
-import { listedSpec, projectFileSource, type Reading, type Source } from './read-file.ts'
+import { listedSpec, projectFileSource, type ListedSource, type Reading } from './read-file.ts'
 
 /** A file that is meant as a task. */
 export interface Entry {
@@ -23,7 +25,7 @@ export interface Entry {
   version: string
   changedAt: number
   /** Null if the file cannot be parsed. */
-  source: Source | null
+  source: ListedSource | null
   /** The masked task for the list, or what is wrong. */
   listed: TaskSpec | AppError
   /** Why the file could not be read after it had changed. The other fields are outdated then. */
@@ -45,12 +47,15 @@ export class FolderIndex {
   readonly #changed: (id: string) => void
   /** Whether `moves` knows the entries as they are now. */
   #isFollowed = false
+  /** Only for the first scan. */
+  #kept: KeptList | null
 
   constructor(reading: Reading, memory: ProjectMemory, changed: (id: string) => void) {
     this.#reading = reading
     this.#memory = memory
     this.#changed = changed
     this.moves = new Moves(reading.root, memory)
+    this.#kept = new KeptList(reading.dataDir, reading.root)
   }
 
   /** A script that a task file names is part of that task. */
@@ -92,6 +97,8 @@ export class FolderIndex {
       await setImmediate()
       since = performance.now()
     }
+    ifPossible(() => this.#kept?.save())
+    this.#kept = null
     // If the whole folder is gone, its record must stay as it is, to recognize it elsewhere.
     if (this.#isFollowed || statOf(this.#reading.root) === undefined) return
     const offers = this.moves.offers.length
@@ -152,11 +159,20 @@ export class FolderIndex {
   async #entryOf(path: string, bytes: Buffer): Promise<Entry> {
     const { root } = this.#reading
     const id = this.#memory.idOf(path)
-    let source: Source | null = null
+    let source: ListedSource | null = null
     let listed: Entry['listed']
     try {
-      source = await projectFileSource(root, path, decodeText(bytes, path))
-      listed = lightSpec(maskSpec(await listedSpec(this.#reading, source, this.#memory.secretsOf(id))), () => '')
+      const text = decodeText(bytes, path)
+      const kept = this.#kept?.find(path, (uses) => this.#keyOf(id, bytes, uses))
+      if (kept === undefined) {
+        const parsed = (source = await projectFileSource(root, path, text))
+        const { uses, script } = parsed
+        // Before the files are read, because they may change meanwhile.
+        const key = this.#kept && this.#keyOf(id, bytes, uses)
+        listed = lightSpec(maskSpec(await listedSpec(this.#reading, parsed, this.#memory.secretsOf(id))), () => '')
+        // Which files a script uses depends on which exist.
+        if (key !== null && script === null) this.#kept?.add(path, { key, uses, listed })
+      } else [source, listed] = [{ path, text, script: null, uses: kept.uses }, kept.listed]
     } catch (error) {
       listed = error instanceof AppError ? error : new AppError('bad-input', errorReason(error))
     }
@@ -176,7 +192,14 @@ export class FolderIndex {
     }
   }
 
-  #versionOf(bytes: Buffer, source: Source | null): string {
+  /** Includes the secrets of the task, in a form from which they cannot be guessed. */
+  #keyOf(id: string, bytes: Buffer, uses: string[]): string {
+    const { variables, parsedWith } = this.#reading
+    const version = JSON.stringify([VERSION, variables, parsedWith?.(), this.#versionOf(bytes, { uses })])
+    return this.#memory.versionOf({ id, version })
+  }
+
+  #versionOf(bytes: Buffer, source: Pick<ListedSource, 'uses'> | null): string {
     return hash('sha256', roughText(bytes) + this.#stampOf(source?.uses ?? []), 'base64url').slice(0, 22)
   }
 

@@ -75,7 +75,13 @@ export class Project implements Folders {
       this.close()
       await this.memory.enter(root)
       const folder = new TaskFolder(
-        { ...this.#options, root, variables, parse: (input) => parseWrittenTask(input, this.#environments) },
+        {
+          ...this.#options,
+          root,
+          variables,
+          parse: (input) => parseWrittenTask(input, this.#environments),
+          parsedWith: () => this.#environments,
+        },
         this.memory,
         // The first scan finds all tasks; one event is enough for that.
         (id) => this.#timer !== undefined && this.#hub?.emit('task:changed', { id }),

@@ -33,6 +33,8 @@ export interface Reading {
   /** The environment variables that tasks may read. */
   variables: NodeJS.ProcessEnv
   parse: (input: unknown) => ParseResult<TaskSpec>
+  /** What the result of `parse` depends on, besides its input. */
+  parsedWith?: () => unknown
 }
 
 /** A task file or a script. All paths are relative to the project folder, with `/`. */
@@ -44,6 +46,13 @@ export interface Source {
   script: string | null
   /** The other files that the task consists of. */
   uses: string[]
+}
+
+/** The list may know a task file without having parsed it (`kept-list.ts`). */
+export type ListedSource = Source | Omit<Source, 'written'>
+
+export async function parsedSource(root: string, source: ListedSource): Promise<Source> {
+  return 'written' in source ? source : projectFileSource(root, source.path, source.text)
 }
 
 export interface OpenedFile extends Source {

@@ -4,14 +4,14 @@ import { isRecord } from '../../shared/records.ts'
 import { EXPRESSIONS } from '../../shared/task/masking.ts'
 import { mapRequests } from '../../shared/task/parts.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import { openTaskFile, pathFrom, type Reading, type Source } from './read-file.ts'
+import { openTaskFile, pathFrom, parsedSource, type ListedSource, type Reading, type Source } from './read-file.ts'
 import { without, withoutRepeats } from './task-parts.ts'
 import type { TaskSecrets } from './task-secrets.ts'
 
 /** Several tasks can send one body file. The edit of one task must not take a value away from the others. */
 
 export interface OtherTask {
-  source: Source
+  source: ListedSource
   secrets: TaskSecrets
 }
 
@@ -37,7 +37,8 @@ export async function harmsOthers(
   // Another task may be valid with the new name too, and would then send another value, or an empty secret.
   if (namesOneOf(edit.former, namesBeyond(before, after)) && namesOneOf(edit.body, namesBeyond(after, before)))
     return true
-  for (const { source, secrets } of others.filter((one) => one.source.script === null)) {
+  for (const { source: listed, secrets } of others.filter((one) => one.source.script === null)) {
+    const source = await parsedSource(reading.root, listed)
     const written = mapRequests(source.written, (request) => {
       const { bodyFile } = request
       const sendsIt = typeof bodyFile === 'string' && pathFrom(reading.root, source.path, bodyFile) === edit.path

@@ -18,7 +18,7 @@ import type { BinnedFile } from './folder-record.ts'
 import { FileBin, newFileId } from './file-bin.ts'
 import { FolderIndex, type Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
-import { openFile, pathFrom, requireInside, type OpenedFile, type Reading } from './read-file.ts'
+import { openFile, parsedSource, pathFrom, requireInside, type OpenedFile, type Reading } from './read-file.ts'
 import { planRestore } from './restored-files.ts'
 import type { OtherTask } from './shared-bodies.ts'
 import { writeEditedScript, writeNewScript } from './write-script.ts'
@@ -90,7 +90,8 @@ export class TaskFolder {
   async open(id: string): Promise<FileTask> {
     const entry = await this.#entry(id)
     if (entry.listed instanceof AppError) throw entry.listed
-    return this.#keep(entry, await openFile(this.reading, entry.source!, this.#memory.secretsOf(id)))
+    const source = await parsedSource(this.reading.root, entry.source!)
+    return this.#keep(entry, await openFile(this.reading, source, this.#memory.secretsOf(id)))
   }
 
   /** The task as it was last opened or saved, unless its files have changed. */
@@ -347,7 +348,7 @@ export class TaskFolder {
       // Saving does not execute a script: it may be half typed.
       const saved =
         spec !== null && hasScript(spec) && entry?.source?.script != null
-          ? this.#keep(entry, { ...entry.source, spec })
+          ? this.#keep(entry, { ...(await parsedSource(this.reading.root, entry.source)), spec })
           : await this.open(id)
       const kept = this.#kept.get(id)?.filter((one) => saved.file.uses.includes(one))
       if (kept !== undefined) this.#kept.set(id, kept)
