@@ -11,6 +11,7 @@ import { readTrend } from './run-trend.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { withoutLog } from '../../shared/results/run-log.ts'
 import { peersOf } from '../../shared/results/views/run-filter.ts'
+import { readShown, secondsOfReport, showsBaseline, type ShowsSeconds } from './shown-seconds.ts'
 
 type Parts = Pick<ApiParts, 'tasks' | 'live' | 'exportRun' | 'exportComparison' | 'publishNotes'>
 type ResultCommand =
@@ -33,6 +34,7 @@ const MEDIA: Record<ExportFormat, [ending: string, type: string]> = {
 }
 /** Limit for reading the baselines of one task; there is normally only one. */
 const MAX_BASELINES = 1000
+const ALL_SECONDS: ShowsSeconds = () => 'all'
 
 /** Commands on finished runs. */
 export function resultCommands(parts: Parts): Pick<Api, ResultCommand> {
@@ -58,9 +60,13 @@ export function resultCommands(parts: Parts): Pick<Api, ResultCommand> {
 }
 
 async function report(parts: Parts, id: string, format: ExportFormat, language: 'en' | 'zh-CN'): Promise<RunReport> {
-  const { run, result } = await resultOf(parts, id)
-  const base = run === null ? null : await baselineOf(parts, run)
-  const baseline = base === null || base.id === id ? null : (await resultOf(parts, base.id)).result
+  const base = showsBaseline(format) ? await baselineOf(parts, id) : null
+  const baseline = base === null || base.id === id ? null : (await resultOf(parts, base.id, ALL_SECONDS)).result
+  const { run, result } = await resultOf(
+    parts,
+    id,
+    baseline === null ? (one) => secondsOfReport(format, one) : ALL_SECONDS,
+  )
   const [ending, mediaType] = MEDIA[format]
   const text = await parts.exportRun(
     format,
@@ -88,26 +94,32 @@ async function setBaseline(parts: Parts, id: string, on: boolean): Promise<Run> 
   return parts.tasks.annotateRun(id, { baseline: true })
 }
 
-async function baselineOf({ tasks }: Parts, run: Run): Promise<Run | null> {
+async function baselineOf({ tasks, live }: Parts, id: string): Promise<Run | null> {
+  const run = (await tasks.run(id)) ?? live.view(id)?.run
+  if (run === undefined) return null
   return (await tasks.runs({ ...peersOf(run), baseline: true, limit: 1 }))[0] ?? null
 }
 
 function resultsOf(parts: Parts, ids: readonly string[]): Promise<ComparableRun[]> {
   return Promise.all(
     ids.map(async (id) => {
-      const { run, result } = await resultOf(parts, id)
+      const { run, result } = await resultOf(parts, id, ALL_SECONDS)
       return { ...result, tags: run?.tags ?? {} }
     }),
   )
 }
 
-/** Throws `not-found` for an unknown run, and `conflict` for one that has not ended. */
+/**
+ * Throws `not-found` for an unknown run, and `conflict` for one that has not ended.
+ * @param shows by default, the seconds of the result may be missing.
+ */
 export async function resultOf(
   { tasks, live }: Pick<Parts, 'tasks' | 'live'>,
   id: string,
+  shows: ShowsSeconds = () => 'none',
 ): Promise<{ run: Run | null; result: ComparableRun }> {
   const run = (await tasks.run(id)) ?? live.view(id)?.run ?? null
-  const summary = (await tasks.summary(id)) ?? live.summary(id)
+  const summary = (await readShown(tasks, id, shows)) ?? live.summary(id)
   if (summary !== null)
     return { run, result: { summary: withoutLog(summary), spec: run === null ? null : await tasks.whole(run.spec) } }
   throw new AppError(

@@ -2,18 +2,22 @@ import type { Point, SummaryWithoutPoints } from '../../shared/results/summary.t
 import type { PointPage } from './task-store.ts'
 
 const PAGE = 2000
-/** A string can have about 512 MB, so a larger result could not be written as JSON. */
+/** A string can have about 512 MB, so a larger result could not be read as JSON. */
 const MAX_JSON_BYTES = 400e6
+
+type Result = Pick<SummaryWithoutPoints, 'run' | 'scenarios'>
+type ReadPage = (page: PointPage) => Promise<Point[]>
+
+/** All pages of {@link pointPages} together. */
+export async function readAllPoints(result: Result, read: ReadPage): Promise<Point[]> {
+  return (await Array.fromAsync(pointPages(result, read))).flat()
+}
 
 /**
  * Reads all points of a finished run. If they would not fit into memory, as after several days with many steps, the
  * figures of single nodes and steps are left out. Those of scenarios stay, because reports need them.
  */
-export async function readAllPoints(
-  { run, scenarios }: Pick<SummaryWithoutPoints, 'run' | 'scenarios'>,
-  read: (page: PointPage) => Promise<Point[]>,
-): Promise<Point[]> {
-  const pages: Point[][] = []
+export async function* pointPages({ run, scenarios }: Result, read: ReadPage): AsyncGenerator<Point[]> {
   let page = await read({ afterMs: -1, limit: PAGE })
   const isTooLarge = page.length === PAGE && !(await fits(page, run.durationMs / 1000))
   const shortened = ({ steps, moreSteps: _, ...point }: Point): Point => ({
@@ -22,8 +26,7 @@ export async function readAllPoints(
     ...(scenarios && { steps }),
   })
   for (; page.length > 0; page = await read({ afterMs: page.at(-1)!.atMs, limit: PAGE }))
-    pages.push(isTooLarge ? page.map(shortened) : page)
-  return pages.flat()
+    yield isTooLarge ? page.map(shortened) : page
 }
 
 async function fits(sample: readonly Point[], seconds: number): Promise<boolean> {

@@ -7,10 +7,13 @@ import type { CapacityView } from '../../shared/results/capacity.ts'
 import type { Run } from '../../shared/results/run.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import { jsonPieces, type Pieces, type PointPages } from './json-pieces.ts'
 import type { ReportInput } from './page/data.ts'
 
 export interface ExportSource {
   summary: Summary
+  /** For the formats that are written in pieces. Default: the points of `summary`. */
+  pages?: PointPages
   /** Null if only the results are known. */
   spec: TaskSpec | null
   /** The run to compare with; null for none. */
@@ -27,11 +30,26 @@ interface ExportOptions {
   zone?: string
 }
 
+/** Whether {@link exportPieces} takes the seconds of this format from `pages`. */
+export function isWrittenInPieces(format: ExportFormat): boolean {
+  return format === 'json' || format === 'stampede'
+}
+
+/** Like {@link exportPieces}, as one text. */
+export async function exportRun(format: ExportFormat, source: ExportSource, options: ExportOptions): Promise<string> {
+  const text = await exportPieces(format, source, options)
+  return typeof text === 'string' ? text : (await Array.fromAsync(text)).join('')
+}
+
 /**
  * Exports a run as text. The code of a format is loaded when it is used. Throws AppError `bad-input` if the run lacks
  * data that the format needs.
  */
-export async function exportRun(format: ExportFormat, source: ExportSource, options: ExportOptions): Promise<string> {
+export async function exportPieces(
+  format: ExportFormat,
+  source: ExportSource,
+  options: ExportOptions,
+): Promise<string | Pieces> {
   const { summary } = source
   switch (format) {
     case 'html':
@@ -48,7 +66,7 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
     case 'csv':
       return (await import('./tool-formats.ts')).csvOf(summary)
     case 'json':
-      return `${JSON.stringify(summary)}\n`
+      return jsonPieces(summary, source.pages)
     case 'k6':
       return (await import('./k6-data.ts')).k6SummaryOf(summary, source.spec)
     case 'hgrm':
@@ -58,10 +76,10 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
   }
 }
 
-async function runFileOf({ run, spec, summary }: ExportSource): Promise<string> {
+async function runFileOf({ run, spec, summary, pages }: ExportSource): Promise<Pieces> {
   if (run == null) throw new AppError('bad-input', msg('bundle.needsRun'), { hint: msg('bundle.nameRun') })
   const { bundleOf } = await import('../../shared/result-files/run-bundle.ts')
-  return `${JSON.stringify(bundleOf({ ...run, spec: spec ?? run.spec }, summary))}\n`
+  return jsonPieces(summary, pages, (result) => bundleOf({ ...run, spec: spec ?? run.spec }, result))
 }
 
 /** Exports an HTML file that compares two to four runs with the first one. */

@@ -7,18 +7,26 @@ import { withResults } from '../../../shared/overview/difference/results.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { extensionOf } from '../../../shared/task/request/file-type.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
-import { exportComparison, exportComparisonMarkdown, exportFormat, exportRun } from '../../report/exports.ts'
+import {
+  exportComparison,
+  exportComparisonMarkdown,
+  exportFormat,
+  exportPieces,
+  isWrittenInPieces,
+} from '../../report/exports.ts'
+import { jsonPieces, type Pieces } from '../../report/json-pieces.ts'
 import {
   END_OF_ID,
   findRun,
   findRunId,
-  readRuns,
   resultTexts,
   withAccess,
+  withRuns,
   withStore,
   type StoreFlags,
   type TextOf,
 } from '../input/stored.ts'
+import { pagesIn } from '../../app/files/stored-points.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
@@ -26,11 +34,13 @@ import { compareView } from '../output/comparison.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { formatOfFile } from '../output/file-format.ts'
 import { ResultFile, unwritable } from '../output/result-file.ts'
-import { renderSummary } from '../output/summary.ts'
+import { printPieces } from '../output/print-pieces.ts'
+import { renderSummary, summaryShowsSeconds } from '../output/summary.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { gateResultOf, requireFailOn } from './baseline-gate.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
 import { historyEntries, searchIdOf } from '../../../shared/results/views/history-entries.ts'
+import { readShown, secondsOfReport, showsBaseline, type ShowsSeconds } from '../../api/shown-seconds.ts'
 import { readSearches, searchesOfMachine } from '../input/stored-searches.ts'
 import { runLine, searchLine } from '../output/history-lines.ts'
 
@@ -105,11 +115,13 @@ async function showSearch(id: string, flags: StoreFlags & { lang?: string }, err
 async function showRun(id: string, flags: StoreFlags & { lang?: string }): Promise<number> {
   return withStore(flags, async (store) => {
     const run = await findRun(store, id)
-    const summary = await store.summary(run.id).then((stored) => stored && withoutLog(stored))
+    const shows: ShowsSeconds = (result) =>
+      flags.json !== true && summaryShowsSeconds(result, run.spec) ? 'outline' : 'none'
+    const summary = await readShown(store, run.id, shows).then((stored) => stored && withoutLog(stored))
     if (summary === null) throw new AppError('not-found', `Run ${run.id} is ${run.status}; it has no summary yet.`)
-    process.stdout.write(
+    await printPieces(
       flags.json === true
-        ? `${JSON.stringify(summary)}\n`
+        ? jsonPieces(summary, pagesIn(store, summary))
         : renderSummary(summary, terminalLanguage(flags.lang), true, null, run.spec),
     )
     return 0
@@ -127,7 +139,8 @@ export interface ReportFlags extends StoreFlags {
 /** `stampede report`: converts a stored run, or a results file, into one document. */
 export async function report(wanted: string, flags: ReportFlags): Promise<number> {
   const outputs = (flags.out ?? ['-']).map((out) => outputOf(out, flags.format))
-  if (outputs.every(({ format }) => format !== 'html' && format !== 'md')) {
+  const mayCompare = outputs.some(({ format }) => showsBaseline(format))
+  if (!mayCompare) {
     const unused = (['baseline', 'lang'] as const).filter((name) => name in flags).map((name) => `--${name}`)
     flagWarning(unused, msg('flags.format')).forEach(warningPrinter(flags))
   }
@@ -135,13 +148,17 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
   const textOf = resultTexts()
   const [search, earlier] = (await readSearches(names, flags, textOf)) ?? []
   if (search !== undefined) return writeSearch(outputs, flags, search, earlier).then(() => 0)
-  const [source, baseline = null] = await readRuns(names, flags, textOf)
-  if (source === undefined) return 0
-  for (const { format, path } of outputs) {
-    const text = await exportRun(format, { ...source, baseline }, { language: terminalLanguage(flags.lang) })
-    if (path === '-') process.stdout.write(text)
-    else await writeReport(path, text)
+  const shows: ShowsSeconds = (summary) => {
+    if (mayCompare && flags.baseline !== undefined) return 'all'
+    const needed = outputs.map(({ format }) => (isWrittenInPieces(format) ? 'none' : secondsOfReport(format, summary)))
+    return (['all', 'outline'] as const).find((most) => needed.includes(most)) ?? 'none'
   }
+  await withRuns(names, flags, { textOf, shows }, async ([source, baseline = null]) => {
+    for (const { format, path } of outputs) {
+      const text = await exportPieces(format, { ...source!, baseline }, { language: terminalLanguage(flags.lang) })
+      await (path === '-' ? printPieces(text) : writeReport(path, text))
+    }
+  })
   return 0
 }
 
@@ -186,12 +203,12 @@ function formatOfPath(path: string): ExportFormat {
   })
 }
 
-async function writeReport(path: string, text: string): Promise<void> {
+async function writeReport(path: string, text: string | Pieces): Promise<void> {
   const file = new ResultFile(path)
   try {
     await file.end(text)
   } catch (error) {
-    throw unwritable(path, error)
+    throw error instanceof AppError ? error : unwritable(path, error)
   } finally {
     file.discard()
   }
@@ -218,7 +235,7 @@ export async function compare(wanted: readonly string[], flags: CompareFlags): P
   const ofSearches = await compareIfSearches(wanted, flags, textOf)
   if (ofSearches !== null) return ofSearches
   const outputs = (flags.out ?? []).map((path) => ({ path, format: formatOfComparison(path) }))
-  const runs = await readRuns(wanted, flags, textOf)
+  const runs = await withRuns(wanted, flags, { textOf, shows: () => 'all' }, async (read) => read)
   const comparison = withResults(compareRuns(runs), runs)
   const language = terminalLanguage(flags.lang)
   for (const { path, format } of outputs) {

@@ -34,6 +34,10 @@ import {
 import { msg } from '../../../shared/messages/en/start.ts'
 import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
+import { decorated } from '../../../shared/decorated.ts'
+import { readShown, type ShowsSeconds } from '../../api/shown-seconds.ts'
+import { pagesIn } from '../../app/files/stored-points.ts'
+import type { PointPages } from '../../report/json-pieces.ts'
 import { hasTaskName } from '../../../shared/task/steps/main-request.ts'
 
 const warn = warningPrinter()
@@ -235,14 +239,29 @@ export function onlyOne<T>(all: readonly T[], wanted: string, { idOf, names, kin
 interface RunSource extends ComparableRun {
   /** Null for a results file. */
   run: Run | null
+  /** Reads the points of a stored run, while its store is open. */
+  pages?: PointPages
 }
 
 /**
- * Reads each argument as a results file, a .stampede file or a stored run. Opens the store only for stored runs.
+ * Reads each argument as a results file, a .stampede file or a stored run. Opens the store only for stored runs, and
+ * until `use` has ended.
  */
-export async function readRuns(wanted: readonly string[], flags: StoreFlags, textOf: TextOf): Promise<RunSource[]> {
-  if (wanted.every(isFile)) return Promise.all(wanted.map((one) => runInFile(one, textOf)))
-  return withStore(flags, (store) => Promise.all(wanted.map((one) => readRun(one, store, textOf))))
+export async function withRuns<T>(
+  wanted: readonly string[],
+  flags: StoreFlags,
+  { textOf, shows }: { textOf: TextOf; shows: ShowsSeconds },
+  use: (runs: RunSource[]) => Promise<T>,
+): Promise<T> {
+  if (wanted.every(isFile)) return use(await Promise.all(wanted.map((one) => runInFile(one, textOf))))
+  return withStore(flags, async (store) => {
+    const shown = decorated(store, { summary: (id) => readShown(store, id, shows) })
+    const read = async (one: string): Promise<RunSource> => {
+      const source = await readRun(one, shown, textOf)
+      return isFile(one) ? source : { ...source, pages: pagesIn(store, source.summary) }
+    }
+    return use(await Promise.all(wanted.map(read)))
+  })
 }
 
 /** Throws AppError `not-found`, or `bad-input` for a file that holds no results. */

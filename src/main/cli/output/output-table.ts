@@ -3,8 +3,10 @@ import { AppError, explanationOf } from '../../../shared/errors.ts'
 import { english, type Language } from '../../../shared/messages/message.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { Point } from '../../../shared/results/summary.ts'
-import { exportRun, type ExportSource } from '../../report/exports.ts'
+import { exportPieces, type ExportSource } from '../../report/exports.ts'
+import { jsonPieces, type Pieces } from '../../report/json-pieces.ts'
 import type { MetricsSender } from './otlp.ts'
+import { printPieces } from './print-pieces.ts'
 import { ResultFile } from './result-file.ts'
 import { collectorOfK6, type Collector } from './otlp-settings.ts'
 
@@ -28,10 +30,10 @@ export const STDOUT = '-'
 
 /** The outputs of `--out NAME=TARGET`, by name. */
 export const OUTPUTS: ReadonlyMap<string, OpenOutput> = new Map([
-  ['ndjson', textOutput({ point: jsonLine, end: async ({ summary }) => jsonLine(summary) })],
+  ['ndjson', textOutput({ point: jsonLine, end: async ({ summary }) => jsonPieces(summary) })],
   ...EXPORT_FORMATS.map((format): [string, OpenOutput] => [
     format,
-    textOutput({ end: async (source, language) => exportRun(format, source, { language }) }),
+    textOutput({ end: async (source, language) => exportPieces(format, source, { language }) }),
   ]),
   ['otlp', (address) => collectorOutput({ address })],
   ['opentelemetry', () => collectorOutput(collectorOfK6(process.env))],
@@ -46,7 +48,7 @@ export function summaryExportOutput(path: string): Output {
 
 interface TextFormat {
   point?: (point: Point) => string
-  end: (source: ExportSource, language: Language) => Promise<string>
+  end: (source: ExportSource, language: Language) => Promise<string | Pieces>
 }
 
 function jsonLine(value: unknown): string {
@@ -61,7 +63,7 @@ function printedOutput(format: TextFormat): Output {
   return {
     point: (point) => format.point && process.stdout.write(format.point(point)),
     async end(source, language) {
-      process.stdout.write(await format.end(source, language))
+      await printPieces(await format.end(source, language))
       return true
     },
   }

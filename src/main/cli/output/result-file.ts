@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import {
   accessSync,
   chmodSync,
@@ -17,8 +16,10 @@ import {
   type WriteStream,
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { pipeline } from 'node:stream/promises'
 import { AppError } from '../../../shared/errors.ts'
 import { processExists } from '../../system/processes.ts'
+import type { Pieces } from '../../report/json-pieces.ts'
 import { STOP_SIGNALS } from '../../system/stop-signals.ts'
 
 /** Temporary files to remove if the process is ended by force. */
@@ -92,12 +93,12 @@ export class ResultFile {
   }
 
   /** Appends the last text. Resolves when everything is written and in place; throws if that failed. */
-  async end(text: string): Promise<void> {
+  async end(text: string | Pieces): Promise<void> {
     const stream = this.#open()
-    if (!stream.closed) {
-      stream.end(text)
-      await once(stream, 'close').catch(() => undefined)
-    }
+    if (!stream.closed)
+      await pipeline(typeof text === 'string' ? [text] : text, stream).catch((error: unknown) => {
+        this.#error ??= error as Error
+      })
     if (this.#error !== null) throw this.#error
     if (!this.#takePlace()) await this.end(text)
   }

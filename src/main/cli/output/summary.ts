@@ -12,7 +12,7 @@ import type { Overview } from '../../../shared/overview/overview.ts'
 import { rateUnitOf, shareOfTarget, unitOfSummary } from '../../../shared/results/counting/figures/iterations.ts'
 import { furtherServers } from '../../../shared/environments/reached-servers.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
-import type { Distribution, Summary } from '../../../shared/results/summary.ts'
+import type { Distribution, Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
 import { isHealthUnknown } from '../../../shared/results/outcome.ts'
 import { bodyLine } from '../../../shared/results/error-bodies.ts'
 import { busyUsers } from '../../../shared/results/views/busy-users.ts'
@@ -88,6 +88,15 @@ export function renderSummary(
     '',
   ]
   return `${lines.join('\n')}\n`
+}
+
+/** Whether {@link renderSummary} takes anything from the seconds of this result, without a baseline. */
+export function summaryShowsSeconds(result: SummaryWithoutPoints, spec: TaskSpec): boolean {
+  const summary = { ...result, points: [] }
+  const mayHaveBusyUsers = summary.errors.length > 0 && busyUsers(spec, [{ inFlight: Infinity }]) !== null
+  return (
+    summary.monitoring !== undefined || mayHaveBusyUsers || showsGenerator(summary, overviewIn('en', summary, spec))
+  )
 }
 
 function tablesByTopic(summary: Summary, language: Language, row: Row, paint: Paint): (topic: Topic) => string[] {
@@ -233,14 +242,14 @@ function busyUserRows(summary: Summary, spec: Pick<TaskSpec, 'data'>, row: Row, 
   return busy === null ? [] : [row('', wordsIn(language, runText)('run.busyUsers', { ...busy })), '']
 }
 
+function showsGenerator(summary: Summary, { matters }: Overview): boolean {
+  return !isHealthUnknown(summary) && (matters.generator || matters.lag)
+}
+
 /** If the load generator matters: how it did, how much delay it added to response times, and its problems. */
-function generatorLines(
-  summary: Summary,
-  { generator, matters }: Overview,
-  language: Language,
-  paint: Paint,
-): string[] {
-  if (isHealthUnknown(summary) || !(matters.generator || matters.lag)) return []
+function generatorLines(summary: Summary, overview: Overview, language: Language, paint: Paint): string[] {
+  if (!showsGenerator(summary, overview)) return []
+  const { generator } = overview
   const word = words(language)
   const cpu = summary.points.reduce((most, { cpuPercent }) => Math.max(most, cpuPercent), 0)
   const isLate = generator.state === 'late' || generator.state === 'paused'
