@@ -66,6 +66,18 @@ describe.each(RELEASES)('release $release', ({ release, summaries, copySample, s
     }
   })
 
+  test('the outline of a run has what the list of tasks shows', async () => {
+    const shown = ({ id, status, verdict, ending, headline, spec }: Run) => [
+      id,
+      status,
+      verdict,
+      ending,
+      headline?.time,
+      spec.tags,
+    ]
+    expect((await store.runs({}, 'outline')).map(shown)).toEqual((await store.runs({})).map(shown))
+  })
+
   test.runIf(release === 'c9ef0b4')('a task has its large data file, which is stored separately', async () => {
     const { id } = (await store.tasks()).find(({ spec }) => spec.name === 'many rows')!
     expect((await store.task(id))?.spec.data?.['rows']?.content).toBe(JSON.parse(rows('large_texts')[0]!['text']!))

@@ -3,6 +3,8 @@ import { upgradeSettings, type StoredSettings } from '../../shared/contract/upgr
 import { AppError } from '../../shared/errors.ts'
 import type { Run } from '../../shared/results/run.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
+import { nullIf } from '../../shared/null-if.ts'
+import { isLeftByCommand } from '../../shared/task/running/command-task.ts'
 import type { ProbeOptions } from '../backend/redis/probe.ts'
 import type { LocalTaskStore } from '../backend/task-store.ts'
 import type { ApiParts } from './parts.ts'
@@ -106,11 +108,11 @@ const PAGE = 1000
 /**
  * Deletes runs that exceed the retention limits, oldest first, and returns their ids. Live runs, pinned runs and
  * baselines are always kept, and do not count towards the number of runs. The size limit always spares the newest
- * deletable run.
+ * deletable run. A task that only commands have written goes with its last run.
  * @param cluster the cluster's store. If a run is pinned or a baseline there, its local copy is kept too.
  */
 export async function applyRetention(
-  store: Pick<LocalTaskStore, 'runs' | 'deleteRun' | 'bytesOfRuns'>,
+  store: Pick<LocalTaskStore, 'runs' | 'deleteRun' | 'bytesOfRuns'> & TaskRemover,
   { runs: max, days, megabytes }: Settings['retention'],
   now: number,
   cluster?: Pick<LocalTaskStore, 'run'>,
@@ -125,13 +127,25 @@ export async function applyRetention(
   for (let index = deletable.length - 1; index >= 0; index--) {
     const isBeyond = firstOld !== -1 && index >= firstOld
     if (!isBeyond && (index === 0 || !(await isFull()))) break
-    const { id } = deletable[index]!
+    const { id, taskId } = deletable[index]!
     const original = await cluster?.run(id)
     if (original?.pinned === true || original?.baseline === true) continue
     await store.deleteRun(id).catch(ignoreMissing)
     deleted.push(id)
+    await removeIfUnused(store, taskId, now)
   }
   return deleted
+}
+
+type TaskRemover = Pick<LocalTaskStore, 'runs' | 'task' | 'delete' | 'erase' | 'sync'>
+
+async function removeIfUnused(store: TaskRemover, taskId: string, now: number): Promise<void> {
+  if ((await store.runs({ taskId, limit: 1 })).length > 0) return
+  const task = await store.task(taskId)
+  // The deletion of a task that a cluster has too would be passed on to it.
+  if (task === null || !isLeftByCommand(task, now) || store.sync.ofTask(taskId).length > 0) return
+  // Another process may have started or removed it just now.
+  if ((await store.delete(taskId).catch(nullIf('conflict', 'not-found'))) !== null) await store.erase(taskId)
 }
 
 /** Newest first. */

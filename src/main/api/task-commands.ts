@@ -37,6 +37,8 @@ import { hasScenarios, namedScenarios, scenarioNamed } from '../../shared/task/p
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
+/** Only the runs of this many rows are in memory at a time. */
+const ROWS_AT_ONCE = 100
 
 type TaskCommand = Extract<keyof Api, `task.${string}`>
 type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId' | 'barsCode' | 'markCopy' | 'isOfOthers'> &
@@ -52,7 +54,9 @@ export function taskCommands(parts: Parts, stops: Stops, runner: TaskRunner): Pi
   return {
     'task.list': async () => {
       const listed = (await tasks.tasks()).filter((task) => !isLeftBySearch(task))
-      const rows = await Promise.all(listed.map((task) => rowOf(tasks, task)))
+      const rows: TaskRow[] = []
+      for (let start = 0; start < listed.length; start += ROWS_AT_ONCE)
+        rows.push(...(await Promise.all(listed.slice(start, start + ROWS_AT_ONCE).map((task) => rowOf(tasks, task)))))
       return withWriter(rows, () => `[${rows.map(rowJson).join()}]`)
     },
     ...editCommands(parts, secrets),
@@ -266,7 +270,7 @@ function rowJson({ task, recent }: TaskRow): string {
 
 async function rowOf(tasks: ApiParts['tasks'], task: Task): Promise<TaskRow> {
   // Tasks that were never started have no runs, so they need no query.
-  const runs = task.runId === null ? [] : await tasks.runs({ taskId: task.id, limit: RECENT_RUNS })
+  const runs = task.runId === null ? [] : await tasks.runs({ taskId: task.id, limit: RECENT_RUNS }, 'outline')
   const recent = runs.map((run) => ({
     runId: run.id,
     startedAt: run.startedAt,

@@ -16,6 +16,7 @@ import type { Cipher } from '../backend/secrets.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { dataDirOf } from '../config/sources.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
+import { CommandTasks } from './command-tasks.ts'
 import { DemoTargets } from './demo-targets.ts'
 import { endRuns, endSearches } from './ending.ts'
 import { barsOwnCode, requiringRights } from './nodes/run-rights.ts'
@@ -38,7 +39,7 @@ export interface App {
   readonly runner: Runner
   /**
    * Stores a task for a single run, and resolves with its id. If `target` is a file of a project, that is the file's
-   * task, unless it is running.
+   * task, unless it is running. Other runs of one target share a task too (`command-tasks.ts`).
    */
   store(task: PreparedTask, target?: unknown): Promise<string>
   readonly on: On
@@ -86,12 +87,13 @@ export async function createApp(options: AppOptions): Promise<App> {
   const api: Api = limits.following(commands)
   const stopFeeds = startFeeds(context, api)
   await watchRemoteRuns(context, api)
+  const commandTasks = new CommandTasks(context.tasks)
   const noteShutdown = (): void =>
     context.results.noteShutdown(options.cluster?.node.name ?? hostname(), (id) => context.ownRuns.has(id))
   return {
     api,
     runner,
-    store: (task, target) => storeTask(context, task, target),
+    store: (task, target) => storeTask(context, commandTasks, task, target),
     on: hub.on,
     nodeId: node.id,
     address: backend.address,
@@ -111,6 +113,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       context.ownRuns.close()
       await endRuns(backend, node.id, api, context.ownRuns)
       for (const text of (await context.temporary?.remove((id) => api['task.stop']({ id }))) ?? []) options.warn?.(text)
+      await commandTasks.release((id) => context.ownRuns.hasStartedTask(id))
       // After a run was given up, there is nobody to hand anything over to.
       await node.close(options.stays !== true && context.stages.hasGivenUp ? AbortSignal.abort() : hurry)
       await context.files?.close()
@@ -212,7 +215,8 @@ function announcingSearches(board: NoticeSender, place: ApiParts['place']): ApiP
 }
 
 async function storeTask(
-  { options, tasks, backend, board }: Context,
+  { options, tasks, backend, board, temporary }: Context,
+  commandTasks: CommandTasks,
   { saved }: PreparedTask,
   target: unknown,
 ): Promise<string> {
@@ -221,7 +225,10 @@ async function storeTask(
   // After a crash, the file's task would look as if it were still running.
   if (id !== null) await closeOrphanedRuns(backend, board)
   if (id !== null && (await requireCopy(tasks, id, saved))) return id
-  const task = await tasks.create(saved)
+  const task =
+    (await temporary?.includes(saved)) === true
+      ? await tasks.create(saved)
+      : await commandTasks.reserve(saved, target, () => closeOrphanedRuns(backend, board))
   if (backend.mode === 'redis') await noteCreated(backend.local, task)
   return task.id
 }

@@ -3,7 +3,7 @@ import { parentOfPart } from '../../shared/task/scenarios/scenario-parts.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { Text } from '../../shared/messages/message.ts'
-import type { RequiredWorkers, Starter, Task } from '../../shared/task/task.ts'
+import type { RequiredWorkers, Starter, Task, TaskSpec } from '../../shared/task/task.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 
 /**
@@ -15,6 +15,7 @@ export class OwnRuns {
   readonly #withForeignCode = new Set<string>()
   /** Stored with the start of each run, so that every master applies them. */
   readonly #conditions: { stopAtErrors?: number; requiredWorkers?: RequiredWorkers; allowSaturated: boolean }
+  readonly #startedTasks = new Set<string>()
   readonly #stoppedTasks = new Set<string>()
   #isClosed = false
 
@@ -34,6 +35,7 @@ export class OwnRuns {
         if (event.type === 'stop') this.#stoppedTasks.add(id)
         if (event.type !== 'start') return store.change(id, event)
         if (this.#isClosed) throw new AppError('conflict', msg('run.notBegun'))
+        this.#startedTasks.add(id)
         this.#stoppedTasks.delete(id)
         this.#starters.set(event.runId, event.starter)
         const { hasForeignCode, ...start } = event
@@ -54,6 +56,10 @@ export class OwnRuns {
   /** @param runId of a run, or of one of its scenarios. */
   has(runId: string): boolean {
     return this.#starters.has(parentOfPart(runId)?.id ?? runId)
+  }
+
+  hasStartedTask(taskId: string): boolean {
+    return this.#startedTasks.has(taskId)
   }
 
   /** Whether this process has stopped the latest run of a task, even if the store could not save that. */
@@ -101,9 +107,14 @@ export class TemporaryTasks {
     })
   }
 
-  async #note({ id, spec }: Task): Promise<void> {
+  /** Whether a task with this spec would be removed. */
+  async includes(spec: TaskSpec): Promise<boolean> {
     const { firstSecretIn } = await import('../../shared/task/secrets/first-secret.ts')
-    if (this.#kind === 'all' || firstSecretIn(spec) !== null) this.#ids.add(id)
+    return this.#kind === 'all' || firstSecretIn(spec) !== null
+  }
+
+  async #note({ id, spec }: Task): Promise<void> {
+    if (await this.includes(spec)) this.#ids.add(id)
   }
 
   /** Removes the tasks. A running task is only stopped. Resolves with a warning for each task that was not removed. */

@@ -52,7 +52,8 @@ export interface TaskStore {
   /** Adds the large parts to a task that lacks them. */
   whole(spec: TaskSpec): Promise<TaskSpec>
 
-  runs(filter: RunFilter): Promise<Run[]>
+  /** With `outline`, a store may leave out the steps, scenarios, code and data of the specs. */
+  runs(filter: RunFilter, hint?: 'outline'): Promise<Run[]>
   run(id: string): Promise<Run | null>
   /** The run ids with this ending, ignoring case. */
   runsEndingWith(ending: string): Promise<string[]>

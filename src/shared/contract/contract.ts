@@ -128,7 +128,7 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow, ResolvedConflict>, H
   'run.compare'(input: { ids: string[]; baseline?: boolean }): Promise<FullComparison>
   /**
    * Returns the figures of a task's last finished runs (default: 50), and the runs at which the figures became worse or
-   * better. `taskName` selects the runs of all tasks with that name, because `stampede run` creates a task each time.
+   * better. `taskName` selects the runs of all tasks with that name.
    * Only runs of one `environment` count; by default that of the newest run.
    * The same goes for the `variant`, by default the task's own load.
    */

@@ -1,7 +1,8 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { guardTargets } from '../../../src/main/api/target-guard.ts'
 import { jsonOf } from '../../../src/main/api/written-json.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
+import { tagsWith } from '../../../src/shared/task/load/load-variant.ts'
 import { openRunOf, specOf } from '../../contract/fixtures.ts'
 import { commandsWith } from '../../support/prepared.ts'
 
@@ -107,5 +108,21 @@ test.each([
   const renamed: unknown = JSON.parse(JSON.stringify(without.spec).replaceAll('"admin"', '"viewer"'))
   await commands['task.update']({ id, spec: renamed })
   expect(JSON.stringify((await tasks.task(id))!.spec).match(/"token":"\w+"/g)).toEqual(['"token":"admin"'])
+  await tasks.close()
+})
+
+test('task.list gets the runs of a task without their steps', async () => {
+  const tasks = openSqliteTaskStore(':memory:')
+  const spec = specOf({
+    steps: [{ name: 'first', request: specOf().request }],
+    tags: tagsWith({}, { profile: 'smoke' }),
+  })
+  const { id } = await tasks.create(spec)
+  await tasks.change(id, { type: 'start', runId: 'run' })
+  await tasks.openRun(openRunOf('run', id, { spec }))
+  const runs = vi.spyOn(tasks, 'runs')
+  const [row] = await commandsWith({ tasks })['task.list']({})
+  expect(row!.recent).toMatchObject([{ runId: 'run', variant: { profile: 'smoke' } }])
+  expect(runs.mock.settledResults.flatMap(({ value }) => value).map((run) => run.spec.steps)).toEqual([undefined])
   await tasks.close()
 })

@@ -1,6 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
+import { mergeCommandTasks } from './merge-command-tasks.ts'
 
 /**
  * The schema of the task store, as one migration per version. A file's `user_version` is the number of migrations
@@ -108,6 +109,8 @@ const MIGRATIONS: readonly ((database: DatabaseSync) => void)[] = [
       CREATE VIEW checked_settings AS SELECT *,
         (SELECT sum FROM checksums WHERE owner = key AND part = 'value') AS value_sum FROM settings;
     `),
+
+  mergeCommandTasks,
 ]
 
 export const LATEST_VERSION: number = MIGRATIONS.length

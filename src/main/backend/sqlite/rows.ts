@@ -77,6 +77,16 @@ export function runOf(row: Row): Run {
   return upgradeRun(jsonOfColumn(row, 'run') as StoredRun)
 }
 
+/** A further column for {@link outlineOf}. SQLite removes these parts in less time than they would be parsed here. */
+export const OUTLINE_OF_RUN = `, iif(json_valid(run), json_remove(run,
+  '$.spec.steps', '$.spec.flow', '$.spec.scenarios', '$.spec.script', '$.spec.code', '$.spec.data'), NULL) AS outline`
+
+/** A run without the large parts of its task. Throws DamagedRecord. */
+export function outlineOf(row: Row): Run {
+  if (!isIntact(row, 'run')) throw new DamagedRecord()
+  return upgradeRun(jsonOfColumn(row, 'outline') as StoredRun)
+}
+
 /** The columns that can change, with the values that {@link taskOf} reads. @param task without large texts. */
 export function columnsOf(task: Task): Record<string, SQLInputValue> {
   return {

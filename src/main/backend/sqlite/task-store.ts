@@ -1,5 +1,5 @@
 import type { Text } from '../../../shared/messages/message.ts'
-import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
+import { needsFullScan, type RunFilter } from '../../../shared/results/views/run-filter.ts'
 import { endedRun } from '../../../shared/results/views/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
@@ -26,7 +26,17 @@ import {
 import { needsTask, storedRun, upgradeSummary } from '../../../shared/upgrade/run.ts'
 import { DamagedRuns } from './damaged-runs.ts'
 import { SqliteDatabase } from './database.ts'
-import { columnsOf, insertInto, jsonOfColumn, runOf, taskOf, textOf, type Row } from './rows.ts'
+import {
+  columnsOf,
+  insertInto,
+  jsonOfColumn,
+  OUTLINE_OF_RUN,
+  outlineOf,
+  runOf,
+  taskOf,
+  textOf,
+  type Row,
+} from './rows.ts'
 import { SpareCopy } from './spare-copy.ts'
 import { syncRecordsIn } from './sync-records.ts'
 import { UnstoredRuns } from './unstored-runs.ts'
@@ -172,14 +182,17 @@ class SqliteTaskStore implements LocalTaskStore {
     return this.#texts.whole(spec)
   }
 
-  async runs(filter: RunFilter): Promise<Run[]> {
+  async runs(filter: RunFilter, hint?: 'outline'): Promise<Run[]> {
+    // Other filters look at the steps.
+    const isOutline = hint === 'outline' && !needsFullScan(filter)
+    const read = (row: Row): Run => (isOutline ? outlineOf(row) : light(runOf(row)))
     return filteredRuns(
       // Each combination of filters has its own SQL statement, because SQLite uses an index only for simple conditions.
       async ({ taskId, before = Number.MAX_SAFE_INTEGER, baseline, limit }) =>
         this.#database.first(
           limit,
-          `SELECT id, run, run_sum FROM checked_runs WHERE ${taskId === undefined ? '' : 'task_id = ? AND '}started_at < ? ${baseline ? IS_BASELINE : ''} ORDER BY started_at DESC, id DESC`,
-          (row) => this.#damaged.skipping(row['id'] as string, () => light(runOf(row))),
+          `SELECT id, run, run_sum${isOutline ? OUTLINE_OF_RUN : ''} FROM checked_runs WHERE ${taskId === undefined ? '' : 'task_id = ? AND '}started_at < ? ${baseline ? IS_BASELINE : ''} ORDER BY started_at DESC, id DESC`,
+          (row) => this.#damaged.skipping(row['id'] as string, () => read(row)),
           ...(taskId === undefined ? [] : [taskId]),
           before,
         ),

@@ -6,7 +6,7 @@ import { hasTaskName, mainRequest } from '../../task/steps/main-request.ts'
 
 export interface RunFilter {
   taskId?: string
-  /** The name of the task. Each `stampede run` creates a task, so several can have the same name. */
+  /** The name of the task. Several tasks can have the same name. */
   taskName?: string
   limit?: number
   /** Only runs started before this instant, ms since the epoch. */

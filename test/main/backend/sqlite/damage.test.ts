@@ -5,6 +5,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { SqliteDatabase } from '../../../../src/main/backend/sqlite/database.ts'
 import { fullDisk } from '../../../../src/main/backend/sqlite/errors.ts'
+import { LATEST_VERSION } from '../../../../src/main/backend/sqlite/migrations.ts'
 import { openSqliteTaskStore } from '../../../../src/main/backend/sqlite/task-store.ts'
 import { english } from '../../../../src/shared/messages/message.ts'
 import { openRunOf, pointOf, specOf, summaryOf } from '../../../contract/fixtures.ts'
@@ -296,7 +297,7 @@ test('the history says so if the disk has not taken the end of a run', async () 
   expect(readdirSync(dirname(path)).join()).not.toContain('unstored')
 })
 
-test.skipIf(process.platform === 'win32').each([4, 3])(
+test.skipIf(process.platform === 'win32').each([LATEST_VERSION, 3])(
   'a read-only folder of version %i can be read, and allows runs in memory',
   (version) => {
     if (version === 3)
