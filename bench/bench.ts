@@ -19,6 +19,7 @@ import { pace } from './groups/pace.ts'
 import { record } from './groups/record.ts'
 import { release } from './groups/release.ts'
 import { scripts } from './groups/scripts.ts'
+import { sizes } from './groups/sizes.ts'
 import { small } from './groups/small.ts'
 import { stall } from './groups/stall.ts'
 import { start } from './groups/start.ts'
@@ -58,6 +59,7 @@ const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   scripts,
   code,
   release,
+  sizes,
 }
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`)

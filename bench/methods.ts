@@ -21,6 +21,7 @@ export const TITLES: Record<GroupName, string> = {
   scripts: 'k6 scripts and scenarios',
   code: 'Code in steps',
   release: 'This build compared with an earlier one, start-up included',
+  sizes: 'CPU time of commands and lists, at a usual size and at ten times that',
   monitors: 'Five monitors of 2,000 series each, read every second with gzip',
   long: 'Long runs on three nodes whose master is killed',
   fleet: 'One master and one Redis under a simulated fleet, each worker with a heartbeat and a sample per second',
@@ -78,6 +79,10 @@ export const NOTES: Partial<Record<GroupName, (options: Options) => string[]>> =
     '| workload | load | each iteration |',
     '|---|---|---|',
     ...workloads.flatMap((name) => (name in WORKLOADS ? `| \`${name}\` | ${WORKLOADS[name]} |` : [])),
+  ],
+  sizes: ({ quick }) => [
+    'The usual size is 300 runs of 5 tasks with 50 steps, a run `long` of 8,640 s, and a project of 100 files with 10 steps.',
+    `The peak memory of a call to the console includes the calls before it.${quick ? ' Here, all sizes are a fifth of that.' : ''}`,
   ],
   users: (options) => [
     `Users arrive at 300 per second, but over at least 10 s, and stay for ${secondsOf(options, 20, 4)} s more: the steady state. Each logs in, and then`,

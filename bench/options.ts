@@ -23,6 +23,7 @@ export const GROUPS = [
   'scripts',
   'code',
   'release',
+  'sizes',
 ] as const
 export type GroupName = (typeof GROUPS)[number]
 
