@@ -1,5 +1,6 @@
 import type { ExportFormat } from '../../shared/contract/contract.ts'
 import type { Point, Summary, SummaryWithoutPoints } from '../../shared/results/summary.ts'
+import { pointPages } from '../backend/run-points.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 
 /**
@@ -13,7 +14,6 @@ type StoredResults = Pick<TaskStore, 'summary' | 'summaryWithoutPoints' | 'point
 
 /** All that the terminal and Markdown take from a second, unless they compare runs. */
 const OUTLINE = ['atMs', 'warmup', 'held', 'monitored', 'inFlight', 'cpuPercent'] as const
-const PAGE = 2000
 
 /** Reads the result of a run for an output. Its `points` have no more than the output needs. */
 export async function readShown(store: StoredResults, runId: string, shows: ShowsSeconds): Promise<Summary | null> {
@@ -25,17 +25,18 @@ export async function readShown(store: StoredResults, runId: string, shows: Show
   const hasUnnotedWarmup = async (): Promise<boolean> =>
     summary.run.measuredFromMs === undefined &&
     (await store.points(runId, { afterMs: -1, limit: 1 })).some(({ warmup }) => warmup)
-  return { ...summary, points: shown === 'outline' || (await hasUnnotedWarmup()) ? await outlineOf(store, runId) : [] }
+  return {
+    ...summary,
+    points: shown === 'outline' || (await hasUnnotedWarmup()) ? await outlineOf(store, summary, runId) : [],
+  }
 }
 
-async function outlineOf(store: StoredResults, runId: string): Promise<Point[]> {
+async function outlineOf(store: StoredResults, summary: SummaryWithoutPoints, runId: string): Promise<Point[]> {
   const all: Point[] = []
-  for (;;) {
-    const page = await store.points(runId, { afterMs: all.at(-1)?.atMs ?? -1, limit: PAGE })
-    if (page.length === 0) return all
-    for (const point of page)
+  for await (const points of pointPages(summary, (page) => store.points(runId, page)))
+    for (const point of points)
       all.push(Object.fromEntries(OUTLINE.map((name) => [name, point[name]])) as unknown as Point)
-  }
+  return all
 }
 
 /** For the report of a run in this format. A comparison with a baseline always needs all seconds. */

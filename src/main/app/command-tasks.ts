@@ -71,7 +71,9 @@ export class CommandTasks {
 /** The real path of a target; empty for a URL, a pipe or a task of a program. */
 function fileOf(target: unknown): string {
   try {
-    return typeof target === 'string' && statSync(target).isFile() ? realpathSync.native(target) : ''
+    if (typeof target !== 'string') return ''
+    const stats = statSync(target)
+    return stats.isFile() || stats.isDirectory() ? realpathSync.native(target) : ''
   } catch {
     return ''
   }

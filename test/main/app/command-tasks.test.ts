@@ -37,10 +37,11 @@ test('the runs of one file share a task, which has the spec of the latest', asyn
 
 test('each file, and each name, has its task', async () => {
   const ids = []
-  for (const target of [FILE, OTHER_FILE, 'http://127.0.0.1:9/']) ids.push(await run(await reserve(target)))
+  for (const target of [FILE, OTHER_FILE, import.meta.dirname, 'http://127.0.0.1:9/'])
+    ids.push(await run(await reserve(target)))
   ids.push(await run(await reserve(FILE, specOf({ name: 'other' }))))
-  expect(new Set(ids).size).toBe(4)
-  expect(await reserve('http://127.0.0.1:9/')).toBe(ids[2])
+  expect(new Set(ids).size).toBe(5)
+  expect(await reserve('http://127.0.0.1:9/')).toBe(ids[3])
 })
 
 test.each([0, 1])('commands at the same time get different tasks, also before their start (%i earlier)', async (n) => {

@@ -33,6 +33,7 @@ export class RunWatch {
   readonly #app: App
   readonly #task: SingleTask
   #isStopping = false
+  #hasEnded = false
   readonly #early: Update[] = []
   readonly #stops: (() => void)[]
   readonly #opened = Promise.withResolvers<void>()
@@ -80,6 +81,7 @@ export class RunWatch {
     this.#stops.push(this.#app.on('notice', (notice) => listener.notice(notice)))
     if (this.#app.address !== null) await this.#tellOfCluster(runId, listener)
     await Promise.race([this.#ended.promise, this.#app.stages.of(runId)?.loadEnd ?? this.#ended.promise])
+    this.#hasEnded = true
   }
 
   /**
@@ -102,7 +104,8 @@ export class RunWatch {
   async stop(): Promise<void> {
     this.#isStopping = true
     await Promise.race([this.#opened.promise, new Promise((resolve) => setTimeout(resolve, OPENED_WITHIN_MS).unref())])
-    await this.#app.api['task.stop']({ id: this.#task.id })
+    // During the teardown, the task may be running again for another command.
+    if (!this.#hasEnded) await this.#app.api['task.stop']({ id: this.#task.id })
     this.#stopped.resolve(undefined)
   }
 

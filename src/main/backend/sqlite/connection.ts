@@ -35,7 +35,7 @@ export function openedToRead(path: string): DatabaseSync {
 }
 
 /** A copy of a whole database. */
-export function inMemory(file: DatabaseSync): DatabaseSync {
+function inMemory(file: DatabaseSync): DatabaseSync {
   // These two bytes say that the file has a log, which a database in memory cannot have.
   const bytes = file.serialize().fill(1, 18, 20)
   return prepared(new DatabaseSync(':memory:'), (database) => database.deserialize(bytes))
@@ -44,6 +44,15 @@ export function inMemory(file: DatabaseSync): DatabaseSync {
 /** The file of `spare-copy.ts`. */
 export function spareCopyOf(path: string): string {
   return `${path}-copy`
+}
+
+/** Call it in the transaction that fills a spare copy. One whose process was killed before that is empty. */
+export function markAsComplete(copy: DatabaseSync): void {
+  copy.exec('PRAGMA application_id = 1')
+}
+
+export function isComplete(copy: DatabaseSync): boolean {
+  return copy.prepare('PRAGMA application_id').get()!['application_id'] === 1
 }
 
 export function removeSpareCopy(path: string): void {

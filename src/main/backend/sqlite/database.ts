@@ -5,10 +5,11 @@ import { crc32 } from 'node:zlib'
 import { errorReason, type AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import { inMemory, opened, openedToRead, removeSpareCopy } from './connection.ts'
+import { opened, openedToRead, removeSpareCopy } from './connection.ts'
 import { asAppError, fullDisk, isDamage, isOfStore, isRefusedWrite, readOnlyFile } from './errors.ts'
 import { markAsDamaged, needsRepair, repair } from './repair.ts'
 import type { Row } from './rows.ts'
+import { workingCopyOf } from './working-copy.ts'
 
 /** With less free space than this, not even the start of a run is sure to be stored. */
 const MIN_FREE_BYTES = 2 ** 20
@@ -165,7 +166,7 @@ export class SqliteDatabase {
     if (this.#isInMemory) return
     const refusal = this.#refusal ?? refusalOf(this.path)
     if (refusal === null) return
-    const copy = this.guarded(() => inMemory(this.#database))
+    const copy = this.guarded(() => workingCopyOf(this.#database))
     this.close()
     ;[this.#database, this.#isInMemory, this.#refusal] = [copy, true, null]
     this.#notices.push(msg('store.sessionNotStored', { problem: errorReason(asAppError(refusal, this.path)) }))

@@ -54,15 +54,11 @@ export function mergeCommandTasks(database: DatabaseSync): void {
     const moved = (column: string): string => `replace(${column}, '"taskId":"' || task_id, '"taskId":"' || ?2)`
     run('UPDATE tasks SET version = ? WHERE id = ?', OF_COMMAND + randomUUID(), newest!.id)
     run(
-      `DELETE FROM checksums WHERE part IN ('run', 'summary') AND owner IN (SELECT id FROM runs WHERE task_id IN ${OTHERS})`,
-      ids,
-    )
-    run(
       `UPDATE runs SET task_id = ?2, run = ${moved('run')}, summary = ${moved('summary')} WHERE task_id IN ${OTHERS}`,
       ids,
       newest!.id,
     )
-    for (const table of ['checksums', 'large_text_owners']) run(`DELETE FROM ${table} WHERE owner IN ${OTHERS}`, ids)
+    run(`DELETE FROM large_text_owners WHERE owner IN ${OTHERS}`, ids)
     run(`DELETE FROM tasks WHERE id IN ${OTHERS}`, ids)
   }
   run('DELETE FROM large_texts WHERE hash NOT IN (SELECT hash FROM large_text_owners)')

@@ -1,6 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { crc32 } from 'node:zlib'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
+import { DamagedRecord } from './errors.ts'
 import { mergeCommandTasks } from './merge-command-tasks.ts'
 
 /**
@@ -87,9 +89,12 @@ const MIGRATIONS: readonly ((database: DatabaseSync) => void)[] = [
       UPDATE tasks SET version = lower(hex(randomblob(16)));
     `),
 
+  mergeCommandTasks,
+
   // The checksums have a table of their own, because a further column could be read only after the large ones. A view
-  // reads a text and its checksum at the same instant. Texts from before this version have none.
-  (database) =>
+  // reads a text and its checksum at the same instant. Points from before this version get none, as they can be gigabytes.
+  (database) => {
+    database.function('crc32', (text) => crc32(text as string))
     database.exec(`
       CREATE TABLE checksums (
         owner TEXT NOT NULL,         -- task, run or setting
@@ -97,6 +102,10 @@ const MIGRATIONS: readonly ((database: DatabaseSync) => void)[] = [
         sum INTEGER NOT NULL,        -- CRC-32
         PRIMARY KEY (owner, part)
       ) STRICT, WITHOUT ROWID;
+      INSERT INTO checksums SELECT id, 'spec', crc32(spec) FROM tasks;
+      INSERT INTO checksums SELECT id, 'run', crc32(run) FROM runs;
+      INSERT INTO checksums SELECT id, 'summary', crc32(summary) FROM runs WHERE summary IS NOT NULL;
+      INSERT INTO checksums SELECT key, 'value', crc32(value) FROM settings WHERE key NOT GLOB 'sync/*';
 
       CREATE VIEW checked_tasks AS SELECT *,
         (SELECT sum FROM checksums WHERE checksums.owner = id AND part = 'spec') AS spec_sum FROM tasks;
@@ -108,27 +117,37 @@ const MIGRATIONS: readonly ((database: DatabaseSync) => void)[] = [
         (SELECT sum FROM checksums WHERE owner = run_id AND part = +at_ms) AS point_sum FROM points;
       CREATE VIEW checked_settings AS SELECT *,
         (SELECT sum FROM checksums WHERE owner = key AND part = 'value') AS value_sum FROM settings;
-    `),
-
-  mergeCommandTasks,
+    `)
+  },
 ]
 
 export const LATEST_VERSION: number = MIGRATIONS.length
 
+/** How long a process waits while another one migrates or repairs the store, ms. */
+export const REWRITE_MS = 300_000
+
+/** Throws DamagedRecord for a number that no release will reach. */
 export function versionOf(database: DatabaseSync): number {
-  return Number(database.prepare('PRAGMA user_version').get()?.['user_version'])
+  const version = Number(database.prepare('PRAGMA user_version').get()?.['user_version'])
+  if (version < 0 || version > 255) throw new DamagedRecord()
+  return version
+}
+
+/** Throws AppError `cannot-start` if a newer release wrote a file of this version. */
+export function refuseNewer(version: number, path: string): void {
+  if (version <= LATEST_VERSION) return
+  throw new AppError('cannot-start', msg('store.newerVersion', { path, version, ours: LATEST_VERSION }), {
+    hint: msg('store.useNewer'),
+  })
 }
 
 /** Brings the tables to a version. Throws AppError `cannot-start` if a newer release wrote the file. */
 export function migrate(database: DatabaseSync, path: string, wanted = LATEST_VERSION): void {
   const version = versionOf(database)
   if (version === wanted) return
-  if (version > LATEST_VERSION) {
-    throw new AppError('cannot-start', msg('store.newerVersion', { path, version, ours: LATEST_VERSION }), {
-      hint: msg('store.useNewer'),
-    })
-  }
-  database.exec('BEGIN IMMEDIATE')
+  refuseNewer(version, path)
+  const usual = Number(database.prepare('PRAGMA busy_timeout').get()!['timeout'])
+  database.exec(`PRAGMA busy_timeout = ${REWRITE_MS}; BEGIN IMMEDIATE; PRAGMA busy_timeout = ${usual}`)
   // Read the version again: another process may have migrated the file meanwhile.
   for (const step of MIGRATIONS.slice(versionOf(database), wanted)) step(database)
   database.exec(`PRAGMA user_version = ${wanted}`)

@@ -1,14 +1,14 @@
 import { existsSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
+import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import { opened, spareCopyOf } from './connection.ts'
+import { isComplete, opened, spareCopyOf } from './connection.ts'
 import { isLockError } from './errors.ts'
-import { LATEST_VERSION, migrate, versionOf } from './migrations.ts'
+import { mendHeader, withFirstTables } from './first-page.ts'
+import { LATEST_VERSION, migrate, refuseNewer, REWRITE_MS, versionOf } from './migrations.ts'
 import { salvage, type Gaps } from './salvage.ts'
 
-/** How long a process waits for the repair of another one, ms. */
-const OTHER_REPAIR_MS = 300_000
 /** How many ids a message names of each kind. */
 const MAX_NAMED = 10
 
@@ -49,7 +49,7 @@ export function repair(path: string, now: number): Text | null {
 }
 
 function withLock<T>(file: string, step: () => T): T {
-  using lock = new DatabaseSync(file, { timeout: OTHER_REPAIR_MS })
+  using lock = new DatabaseSync(file, { timeout: REWRITE_MS })
   lock.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE')
   return step()
 }
@@ -64,7 +64,8 @@ function replace(path: string, fresh: string, now: number): Text | null {
   remove()
   let losses: Text[]
   try {
-    losses = rebuild(path, fresh)
+    if (!hasTables(path)) mendHeader(path)
+    losses = hasTables(path) ? rebuild(path, fresh) : withFirstTables(path, () => rebuild(path, fresh))
   } catch (error) {
     remove()
     throw error
@@ -75,6 +76,18 @@ function replace(path: string, fresh: string, now: number): Text | null {
   if (losses.length === 0) return msg('store.repaired', { path, name })
   const lost = losses.reduce((first, second) => msg('store.lostBoth', { first, second }))
   return msg('store.repairedWithLoss', { path, lost, name })
+}
+
+/** Whether the version and the list of tables can be read. Throws if another process has the file open. */
+function hasTables(path: string): boolean {
+  using damaged = new DatabaseSync(path, { defensive: false })
+  if (lockAndRead(damaged) === null) return false
+  try {
+    for (const table of ['tasks', 'runs', 'points', 'events', 'settings']) damaged.prepare(`SELECT * FROM ${table}`)
+    return true
+  } catch {
+    return false
+  }
 }
 
 /** Writes the new file. Returns what is lost. */
@@ -93,15 +106,16 @@ function rebuild(path: string, fresh: string): Text[] {
   return losses
 }
 
-/** Returns the version of the tables; null if that cannot be read. Throws if another process has the file open. */
+/** Returns the version of the tables; null if that cannot be read. Throws if another process has the file open, or a newer release has written it. */
 function lockAndRead(damaged: DatabaseSync): number | null {
   try {
     // With a writable schema, SQLite also reads a file that is shorter than its header says.
     damaged.exec('PRAGMA writable_schema = ON; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE')
     const version = versionOf(damaged)
-    return version >= 1 && version <= LATEST_VERSION ? version : null
+    refuseNewer(version, '')
+    return version >= 1 ? version : null
   } catch (error) {
-    if (isLockError(error)) throw error
+    if (isLockError(error) || error instanceof AppError) throw error
     return null
   }
 }
@@ -116,9 +130,8 @@ function addSpareCopy(path: string, database: DatabaseSync): boolean {
     return false
   }
   using readable = copy
-  return salvage(readable, database)
-    .values()
-    .every(({ keys, hasUnknown }) => keys.size === 0 && !hasUnknown)
+  const gaps = salvage(readable, database)
+  return isComplete(readable) && gaps.values().every(({ keys, hasUnknown }) => keys.size === 0 && !hasUnknown)
 }
 
 function lossesOf(database: DatabaseSync, gaps: ReadonlyMap<string, Gaps>, hasCopy: boolean): Text[] {

@@ -74,7 +74,7 @@ function savedTaskOf(row: Row): Task {
 }
 
 export function runOf(row: Row): Run {
-  return upgradeRun(jsonOfColumn(row, 'run') as StoredRun)
+  return runIn(row, 'run')
 }
 
 /** A further column for {@link outlineOf}. SQLite removes these parts in less time than they would be parsed here. */
@@ -84,7 +84,16 @@ export const OUTLINE_OF_RUN = `, iif(json_valid(run), json_remove(run,
 /** A run without the large parts of its task. Throws DamagedRecord. */
 export function outlineOf(row: Row): Run {
   if (!isIntact(row, 'run')) throw new DamagedRecord()
-  return upgradeRun(jsonOfColumn(row, 'outline') as StoredRun)
+  return runIn(row, 'outline')
+}
+
+function runIn(row: Row, column: string): Run {
+  try {
+    return upgradeRun(jsonOfColumn(row, column) as StoredRun)
+  } catch {
+    // It is valid JSON but no run, so it was damaged before it got its checksum.
+    throw new DamagedRecord()
+  }
 }
 
 /** The columns that can change, with the values that {@link taskOf} reads. @param task without large texts. */

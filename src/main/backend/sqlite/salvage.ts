@@ -89,7 +89,9 @@ export function salvage(from: DatabaseSync, to: DatabaseSync): Map<string, Gaps>
 
 function hasWholeTexts(table: string, row: Row): boolean {
   if (table === 'large_texts') return typeof row['text'] === 'string' && hashOf(row['text']) === row['hash']
-  return JSON_COLUMNS.every((column) => row[column] == null || unlessDamaged(() => jsonOfColumn(row, column)) !== null)
+  // The records of synchronization have no checksum.
+  const columns = table === 'settings' && String(row['key']).startsWith('sync/') ? ['value'] : JSON_COLUMNS
+  return columns.every((column) => row[column] == null || unlessDamaged(() => jsonOfColumn(row, column)) !== null)
 }
 
 /** @param add returns false for a damaged row. */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import type { DatabaseSync, SQLInputValue } from 'node:sqlite'
 import { hashOf } from '../large-texts.ts'
-import { opened, removeSpareCopy, spareCopyOf } from './connection.ts'
+import { isComplete, markAsComplete, opened, removeSpareCopy, spareCopyOf } from './connection.ts'
 import type { SqliteDatabase } from './database.ts'
 import { insertInto, isIntact, type Row } from './rows.ts'
 
@@ -41,18 +41,17 @@ export class SpareCopy {
   #write(change: (copy: DatabaseSync) => void): void {
     const { path, isWritableFile } = this.#store
     if (!isWritableFile) return
-    const isNew = !existsSync(spareCopyOf(path))
     try {
       this.#store.withoutRepair(() => {
         using copy = opened(spareCopyOf(path), 'DELETE')
         copy.exec('BEGIN IMMEDIATE')
-        if (isNew) this.#copyAll(copy)
-        else change(copy)
+        if (isComplete(copy)) change(copy)
+        else this.#copyAll(copy)
         copy.exec('COMMIT')
       })
     } catch {
       // A damaged store needs its copy, even one that lacks the last edit.
-      if (isNew || !this.#store.isDamaged) this.#discard()
+      if (!this.#store.isDamaged) this.#discard()
     }
   }
 
@@ -68,6 +67,7 @@ export class SpareCopy {
     for (const { id } of this.#store.all('SELECT id FROM tasks')) this.#copyTask(copy, id as string)
     for (const { key } of this.#store.all("SELECT key FROM settings WHERE key NOT LIKE 'sync/%'"))
       this.#copySetting(copy, key as string)
+    markAsComplete(copy)
   }
 
   #copyTask(copy: DatabaseSync, id: string): void {

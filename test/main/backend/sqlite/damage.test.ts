@@ -1,12 +1,15 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { opened } from '../../../../src/main/backend/sqlite/connection.ts'
 import { SqliteDatabase } from '../../../../src/main/backend/sqlite/database.ts'
 import { fullDisk } from '../../../../src/main/backend/sqlite/errors.ts'
 import { LATEST_VERSION } from '../../../../src/main/backend/sqlite/migrations.ts'
 import { openSqliteTaskStore } from '../../../../src/main/backend/sqlite/task-store.ts'
+import { workingCopyOf } from '../../../../src/main/backend/sqlite/working-copy.ts'
 import { english } from '../../../../src/shared/messages/message.ts'
 import { openRunOf, pointOf, specOf, summaryOf } from '../../../contract/fixtures.ts'
 import { temporaryFolder } from '../../../support/folder.ts'
@@ -18,6 +21,8 @@ const LIMITS = '{"maxRate":50}'
 const BODY = 'a large body '.repeat(20_000)
 const POINTS = Array.from({ length: 10 }, (_, i) => pointOf(1000 * (i + 1)))
 const ids = Array.from({ length: RUNS }, (_, i) => `run-${String(i).padStart(3, '0')}`)
+
+const TO_VERSION_3 = `${['tasks', 'runs', 'points', 'settings'].map((name) => `DROP VIEW checked_${name};`).join('')} DROP TABLE checksums; PRAGMA user_version = 3`
 
 const folder = temporaryFolder()
 const original = join(folder.path, 'original')
@@ -173,7 +178,52 @@ test.each([
   expect(notices).toEqual([expect.stringContaining('Lost: an unknown number of')])
 })
 
+describe('a damaged first page', () => {
+  test('costs nothing if only its header is hit', async () => {
+    damage((bytes) => bytes.fill(0xff, 3, 24))
+    expect(await command(contentOf)).toEqual({ value: whole, notices: [expect.stringContaining('Nothing is lost')] })
+  })
+
+  test('leaves all runs, also without its list of tables', async () => {
+    damage((bytes) => bytes.fill(0, 0, PAGE))
+    expect((await command(contentOf)).value).toEqual(whole)
+  })
+
+  test('is not replaced while another process has the file open', async () => {
+    const program = `new (require('node:sqlite').DatabaseSync)(process.argv[1]).exec('SELECT * FROM tasks; BEGIN; SELECT * FROM runs'); console.log(); process.stdin.resume()`
+    const other = spawn(process.execPath, ['--eval', program, path])
+    onTestFinished(() => void other.kill('SIGKILL'))
+    await once(other.stdout, 'data')
+    damage((bytes) => bytes.fill(0xff, 3, 4))
+    expect(await command(contentOf)).toEqual({ value: whole, notices: [expect.stringContaining('at the next start')] })
+    expect(readdirSync(dirname(path)).join()).not.toContain('corrupt')
+  })
+})
+
+test('a marked file of a newer release is left as it is', () => {
+  change('PRAGMA user_version = 99')
+  writeFileSync(`${path}.damaged`, '')
+  expect(() => open()).toThrow('newer version')
+  expect(readdirSync(dirname(path)).join()).not.toContain('corrupt')
+})
+
 describe('a wrong character', () => {
+  test('in a record of synchronization costs that record, and one repair', async () => {
+    change(`INSERT INTO settings VALUES ('sync/runs/a', '{"deleted"?true}'), ('sync/runs/b', '{"deleted":true}')`)
+    const { value, notices } = await command(async (store) => store.sync.runs.all())
+    expect([[...value.keys()], notices.length]).toEqual([['b'], 1])
+  })
+
+  test.each([
+    ['before', [`UPDATE runs SET run = replace(run, '"spec"', '"spfc"') WHERE id = 'run-007'`, '']],
+    ['after', ['', `UPDATE runs SET summary = replace(summary, '100', '900') WHERE id = 'run-007'`]],
+  ])('in a run of an earlier release, %s the upgrade, skips that run', async (_, [before, after]) => {
+    change(`${TO_VERSION_3}; ${before}`)
+    await command(async () => undefined)
+    change(after!)
+    expect([...(await command(contentOf)).value.runs.keys()].sort()).toEqual(ids.filter((id) => id !== 'run-007'))
+  })
+
   test.each([
     ['run', "' ' || substr(run, 2)"],
     ['run', `replace(run, '"status"', '"statue"')`],
@@ -278,11 +328,36 @@ describe('the spare copy', () => {
     expect([LIMITS, 'task 3', 'other'].map(copyHas)).toEqual([true, true, true])
   })
 
+  test('does not count if it was never filled, and is filled by the next edit', async () => {
+    rmSync(`${path}-copy`)
+    opened(`${path}-copy`, 'DELETE').close()
+    zeroPage('settings')
+    expect((await command(contentOf)).notices).toEqual([expect.stringContaining('check the limits')])
+    await command((store) => store.setSetting('other', 'value'))
+    expect(copyHas('task 3')).toBe(true)
+  })
+
   test('goes with a store that the user has removed', async () => {
     rmSync(path)
     expect((await command((store) => store.tasks())).value).toEqual([])
     expect(existsSync(`${path}-copy`)).toBe(false)
   })
+})
+
+test('the copy in memory of a large store has the baseline first', async () => {
+  await command((store) => store.annotateRun('run-003', { baseline: true }))
+  using file = opened(path)
+  using memory = workingCopyOf(file, 0)
+  const all = (sql: string) =>
+    memory
+      .prepare(sql)
+      .all()
+      .map((row) => Object.values(row)[0])
+  expect([all('SELECT id FROM runs'), all('SELECT count(*) FROM points'), all('SELECT value FROM settings')]).toEqual([
+    ['run-003'],
+    [POINTS.length],
+    [LIMITS],
+  ])
 })
 
 test('the history says so if the disk has not taken the end of a run', async () => {
@@ -300,10 +375,7 @@ test('the history says so if the disk has not taken the end of a run', async () 
 test.skipIf(process.platform === 'win32').each([LATEST_VERSION, 3])(
   'a read-only folder of version %i can be read, and allows runs in memory',
   (version) => {
-    if (version === 3)
-      change(
-        `${['tasks', 'runs', 'points', 'settings'].map((name) => `DROP VIEW checked_${name};`).join('')} DROP TABLE checksums; PRAGMA user_version = 3`,
-      )
+    if (version === 3) change(TO_VERSION_3)
     const before = readdirSync(dirname(path))
     chmodSync(folder.path, 0o755)
     chmodSync(path, 0o444)
