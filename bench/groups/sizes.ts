@@ -30,7 +30,7 @@ const COMMANDS = [
   ...['junit', 'md', 'json', 'html'].map((format) => `report long --format ${format}`),
 ]
 const CALLS: [name: string, input: object][] = [
-  ['task.list', {}],
+  ['task.rows', {}],
   ['run.list', { limit: 51 }],
   ['run.list', { text: 'nothing' }],
   ['run.trend', { taskName: 'task-0' }],
@@ -151,7 +151,7 @@ async function costsOfProject(bench: Bench, { files }: Size, dataDir: string): P
   mkdirSync(folder)
   for (let i = 0; i < files; i++) writeFileSync(join(folder, `t${i}.yaml`), taskText(`t${i}`, bench.nginx.url, 10))
   const open = async (when: string): Promise<Cost> => {
-    const [cost] = await costsOfConsole(bench, [folder, '--data-dir', dataDir], [['task.list', {}]])
+    const [cost] = await costsOfConsole(bench, [folder, '--data-dir', dataDir], [['task.rows', {}]])
     return { ...cost!, what: `${cost!.what} ${when}` }
   }
   return [await open('at the first opening'), await open('at the next')]

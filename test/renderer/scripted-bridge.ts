@@ -1,3 +1,4 @@
+import { listedTask } from '../../src/shared/task/stored/listed-task.ts'
 import { DEFAULT_SETTINGS } from '../../src/shared/contract/default-settings.ts'
 import { matchesFilter } from '../../src/shared/results/views/run-filter.ts'
 import { AppError } from '../../src/shared/errors.ts'
@@ -14,7 +15,7 @@ import { WITHOUT_PROJECT } from '../../src/main/api/api.ts'
 /** The data of the scripted bridge. Tests and gallery scenes fill and change it. */
 export interface Script {
   now: number
-  tasks: TaskRow[]
+  tasks: TaskRow<Task>[]
   runs: Run[]
   views: Map<string, { view: RunView; points: Point[] }>
   settings: Output<'settings.get'>
@@ -132,7 +133,7 @@ export function scriptedTask(id: string, spec: TaskSpec, now: number, part: Part
 }
 
 function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
-  const rowOf = (id: string): TaskRow => script.tasks.find(({ task }) => task.id === id) ?? missing(`task ${id}`)
+  const rowOf = (id: string): TaskRow<Task> => script.tasks.find(({ task }) => task.id === id) ?? missing(`task ${id}`)
   const entryOf = (id: string) => script.views.get(id) ?? missing(`run ${id}`)
   const change = (id: string, part: Partial<Task>): Task => {
     const row = rowOf(id)
@@ -176,6 +177,7 @@ function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
     }),
     ...WITHOUT_PROJECT,
     'task.list': async () => script.tasks,
+    'task.rows': async () => script.tasks.map(({ task, recent }) => ({ task: listedTask(task), recent })),
     'task.get': async ({ id }) => rowOf(id).task,
     'task.create': async ({ spec }) => add(requireTaskSpec(spec)),
     'task.update': async ({ id, spec }) => change(id, { spec: requireTaskSpec(spec) }),

@@ -124,6 +124,7 @@ function taskEdit(more: Record<string, z.ZodType>): z.ZodObject {
 export const inputSchemas = {
   'app.capabilities': () => empty,
   'task.list': () => empty,
+  'task.rows': () => empty,
   'task.get': () => byId,
   'task.create': () => z.strictObject({ spec }),
   'task.update': () => taskEdit({ version: z.string().max(MAX_NAME).optional() }),

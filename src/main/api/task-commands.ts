@@ -1,3 +1,4 @@
+import { listedTask, type ListedTask } from '../../shared/task/stored/listed-task.ts'
 import { endedScenarios } from '../../shared/results/views/planned-users.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Input, Output, TaskEdit, TaskRow } from '../../shared/contract/contract.ts'
@@ -21,7 +22,6 @@ import type { TaskStore } from '../backend/task-store.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import { EarlierSecrets } from './earlier-secrets.ts'
 import type { Stops } from './stops.ts'
-import { withWriter } from './written-json.ts'
 import { savedTask } from '../../shared/task/running/saved-task.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import { loadChangeOf } from '../../shared/task/schema/load-change.ts'
@@ -52,13 +52,8 @@ export function taskCommands(parts: Parts, stops: Stops, runner: TaskRunner): Pi
   const { tasks, cluster, live, newId, knownEnvironments, barsCode } = parts
   const secrets = new EarlierSecrets()
   return {
-    'task.list': async () => {
-      const listed = (await tasks.tasks()).filter((task) => !isLeftBySearch(task))
-      const rows: TaskRow[] = []
-      for (let start = 0; start < listed.length; start += ROWS_AT_ONCE)
-        rows.push(...(await Promise.all(listed.slice(start, start + ROWS_AT_ONCE).map((task) => rowOf(tasks, task)))))
-      return withWriter(rows, () => `[${rows.map(rowJson).join()}]`)
-    },
+    'task.list': () => rowsOf(tasks, masked),
+    'task.rows': () => rowsOf(tasks, listedOnce),
     ...editCommands(parts, secrets),
     'task.clone': async ({ id }) => masked(await clone(tasks, id)),
     ...binCommands(tasks),
@@ -249,29 +244,26 @@ export async function elapsedOf(
   return reported.length === 0 ? byClock : Math.min(Math.max(byClock, least), least + NEXT_HEARTBEAT_MS)
 }
 
-/**
- * Caches of each listed task's masked form and JSON text. They work because stores return the same object for an
- * unchanged task. With thousands of tasks, they make listing five times as fast.
- */
-const maskedTasks = new WeakMap<Task, Task>()
-const taskTexts = new WeakMap<Task, string>()
+/** Stores return the same object for an unchanged task, so each is masked only once. */
+const listedTasks = new WeakMap<Task, ListedTask>()
 
-function maskedOnce(task: Task): Task {
-  const found = maskedTasks.get(task) ?? masked(task)
-  maskedTasks.set(task, found)
-  return found
+function listedOnce(task: Task): ListedTask {
+  return listedTasks.getOrInsertComputed(task, () => listedTask(masked(task)))
 }
 
-function rowJson({ task, recent }: TaskRow): string {
-  const text = taskTexts.get(task) ?? JSON.stringify(task)
-  taskTexts.set(task, text)
-  return `{"task":${text},"recent":${JSON.stringify(recent)}}`
+async function rowsOf<T>(tasks: ApiParts['tasks'], shown: (task: Task) => T): Promise<TaskRow<T>[]> {
+  const listed = (await tasks.tasks()).filter((task) => !isLeftBySearch(task))
+  const rowOf = async (task: Task): Promise<TaskRow<T>> => ({ task: shown(task), recent: await recentOf(tasks, task) })
+  const rows: TaskRow<T>[] = []
+  for (let start = 0; start < listed.length; start += ROWS_AT_ONCE)
+    rows.push(...(await Promise.all(listed.slice(start, start + ROWS_AT_ONCE).map(rowOf))))
+  return rows
 }
 
-async function rowOf(tasks: ApiParts['tasks'], task: Task): Promise<TaskRow> {
+async function recentOf(tasks: ApiParts['tasks'], task: Task): Promise<TaskRow['recent']> {
   // Tasks that were never started have no runs, so they need no query.
   const runs = task.runId === null ? [] : await tasks.runs({ taskId: task.id, limit: RECENT_RUNS }, 'outline')
-  const recent = runs.map((run) => ({
+  return runs.map((run) => ({
     runId: run.id,
     startedAt: run.startedAt,
     status: run.status,
@@ -285,7 +277,6 @@ async function rowOf(tasks: ApiParts['tasks'], task: Task): Promise<TaskRow> {
       ? { noResponse: true as const }
       : {}),
   }))
-  return { task: maskedOnce(task), recent }
 }
 
 async function parsed(environments: Parts['knownEnvironments'], spec: unknown): Promise<TaskSpec> {

@@ -8,7 +8,7 @@ export function jsonOf(result: unknown): string {
 }
 
 /** Registers a faster serializer for a result and returns the result. `write` must match `JSON.stringify`. */
-export function withWriter<Result extends object>(result: Result, write: () => string): Result {
+function withWriter<Result extends object>(result: Result, write: () => string): Result {
   writers.set(result, write)
   return result
 }

@@ -1,3 +1,4 @@
+import { listedTask, type ListedTask } from '../../shared/task/stored/listed-task.ts'
 import { dirname, join } from 'node:path'
 import { ulid } from 'ulid'
 import type { Api, Input, ResolvedConflict, TaskRow } from '../../shared/contract/contract.ts'
@@ -77,9 +78,11 @@ export class ProjectCommands {
       ) =>
       (input: I): Promise<Task> =>
         project.memory.isOfFile(input.id) ? this.#task((folder) => work(folder, input)) : command(input)
+    const whole = (): Promise<TaskRow<Task>[]> => this.#list(stored['task.list'], (task) => task)
     return {
-      'task.list': () => project.scanned().then(() => this.#list()),
-      'project.preview': async () => (project.root === null ? [] : this.#list()),
+      'task.list': () => project.scanned().then(whole),
+      'task.rows': () => project.scanned().then(() => this.#list(stored['task.rows'], listedTask)),
+      'project.preview': async () => (project.root === null ? [] : whole()),
       'task.get': ofFile(stored['task.get'], (folder, { id }) => folder.open(id)),
       'task.create': ({ spec }) =>
         project.root === null
@@ -125,18 +128,20 @@ export class ProjectCommands {
     }
   }
 
-  async #list(): Promise<TaskRow[]> {
+  async #list<T extends Task | ListedTask>(
+    ofStore: (input: Record<string, never>) => Promise<TaskRow<T>[]>,
+    shown: (task: Task) => T,
+  ): Promise<TaskRow<T>[]> {
     const entries = this.#project.entries()
-    const all = await this.#stored['task.list']({})
+    const all = await ofStore({})
     const stored = new Map(all.map((row) => [row.task.id, row]))
-    const files = entries.flatMap((entry): TaskRow[] => {
+    const files = entries.flatMap((entry): TaskRow<T>[] => {
       const [row, { listed }] = [stored.get(entry.id), entry]
       if (listed instanceof AppError) return []
       stored.delete(entry.id)
-      const spec = row !== undefined && isLive(row.task.status) ? row.task.spec : listed
-      return [
-        { task: taskOf(entry, this.#project.memory.versionOf(entry), spec, row?.task), recent: row?.recent ?? [] },
-      ]
+      const task = shown(taskOf(entry, this.#project.memory.versionOf(entry), listed, row?.task))
+      const isRunning = row !== undefined && isLive(row.task.status)
+      return [{ task: isRunning ? { ...task, spec: row.task.spec } : task, recent: row?.recent ?? [] }]
     })
     // A running task can always be seen and stopped, whatever has happened to its file.
     const others = [...stored.values()].filter(
@@ -339,7 +344,7 @@ function withoutUnset({ env = {}, ...spec }: TaskSpec, written: Record<string, u
   return set.length === 0 ? spec : { ...spec, env: Object.fromEntries(set) }
 }
 
-function taskOf({ id, path, changedAt }: Entry, version: string, spec: TaskSpec, stored?: Task): Task {
+function taskOf({ id, path, changedAt }: Entry, version: string, spec: TaskSpec, stored?: Omit<Task, 'spec'>): Task {
   const unused = {
     status: 'draft',
     revision: 1,

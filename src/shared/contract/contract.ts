@@ -1,3 +1,4 @@
+import type { ListedTask } from '../task/stored/listed-task.ts'
 import type { Skipped } from '../imports/marks.ts'
 import type { IMPORT_FORMATS } from '../task/import-record.ts'
 import type { NodeInfo } from '../cluster/cluster.ts'
@@ -34,12 +35,15 @@ import type { SearchBy } from '../task/running/search-plan.ts'
  * Every command takes one JSON object and returns one JSON value. Errors are AppErrors. The input is validated by the
  * schemas in `contract-schema.ts`, from which the OpenAPI document is generated.
  */
-export interface Api extends ReviewApi, ProjectApi<TaskRow, ResolvedConflict>, HandOverApi, EnvironmentApi, MonitorApi {
+export interface Api
+  extends ReviewApi, ProjectApi<TaskRow<Task>, ResolvedConflict>, HandOverApi, EnvironmentApi, MonitorApi {
   /** The version, the data folder, and what this installation can do. */
   'app.capabilities'(input: Empty): Promise<Capabilities>
 
   /** All tasks, each with its latest runs. */
-  'task.list'(input: Empty): Promise<TaskRow[]>
+  'task.list'(input: Empty): Promise<TaskRow<Task>[]>
+  /** Like `task.list`, but with an outline instead of each spec, so the answer stays small. */
+  'task.rows'(input: Empty): Promise<TaskRow[]>
   /** A task, with its secrets masked. */
   'task.get'(input: { id: string }): Promise<Task>
   /** Stores a task. If it is invalid, the error lists all its problems. */
@@ -358,8 +362,8 @@ export interface ResolvedConflict {
   copyId?: string
 }
 
-export interface TaskRow {
-  task: Task
+export interface TaskRow<T = ListedTask> {
+  task: T
   /** The latest runs, newest first, at most 8, for the result column and the trend. */
   recent: {
     runId: string

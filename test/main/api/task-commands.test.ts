@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest'
 import { guardTargets } from '../../../src/main/api/target-guard.ts'
-import { jsonOf } from '../../../src/main/api/written-json.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
 import { tagsWith } from '../../../src/shared/task/load/load-variant.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { openRunOf, specOf } from '../../contract/fixtures.ts'
 import { commandsWith } from '../../support/prepared.ts'
 
@@ -35,26 +35,48 @@ test('task.tryOnce sends to a public host that is allowed for this request', asy
   expect(await commands['task.tryOnce']({ spec, allow: ['shop.example'] })).toMatchObject({ ok: true })
 })
 
-test('task.list sends the same JSON as the rows that it returns, without secrets', async () => {
+test.for(['task.list', 'task.rows'] as const)('%s follows changes, and has no secrets', async (command) => {
   const store = openSqliteTaskStore(':memory:')
-  const { id } = await store.create(specOf({ name: 'first', env: { TOKEN: 's3cret' } }))
+  const { id } = await store.create(
+    specOf({
+      name: 'first',
+      env: { TOKEN: 's3cret' },
+      request: { ...specOf().request, url: 'http://h/?token=s3cret' },
+    }),
+  )
   await store.create(specOf({ name: 'never started' }))
   await store.change(id, { type: 'start', runId: 'r' })
   await store.openRun(openRunOf('r', id))
   const commands = commandsWith({ tasks: store })
   for (const name of ['first', 'new name']) {
-    const rows = await commands['task.list']({})
+    const rows = await commands[command]({})
     // Both can have changed in the same millisecond, so their order is not tested here.
     expect(Object.fromEntries(rows.map(({ task, recent }) => [task.spec.name, recent.length]))).toEqual({
       [name]: 1,
       'never started': 0,
     })
-    expect(JSON.parse(jsonOf(rows))).toEqual(JSON.parse(JSON.stringify(rows)))
-    expect(jsonOf(rows)).not.toContain('s3cret')
+    expect(JSON.stringify(rows)).not.toContain('s3cret')
     await store.change(id, { type: 'aborted', reason: null })
     await store.update(id, specOf({ name: 'new name', env: { TOKEN: 's3cret' } }))
   }
   await store.close()
+})
+
+test('task.rows has the figures of steps and scenarios instead of them', async () => {
+  const tasks = openSqliteTaskStore(':memory:')
+  const steps = Array.from({ length: 200 }, (_, i) => ({
+    request: { url: `http://h/${i}` },
+    ...(i === 0 && { once: 'setup' }),
+  }))
+  await tasks.create(requireTaskSpec({ name: 'long', load: { users: 2, duration: '1s' }, steps }))
+  await tasks.create(requireTaskSpec(SHOP))
+  const rows = await commandsWith({ tasks })['task.rows']({})
+  expect(Object.fromEntries(rows.map(({ task: { spec } }) => [spec.name, spec]))).toMatchObject({
+    long: { steps: 200, mainRequest: { url: 'http://h/1' }, load: { duration: '1s' }, isForCurl: false },
+    shop: { scenarios: 2, joinedLoad: { rate: 1, users: 0, durationMs: 2000 } },
+  })
+  expect(JSON.stringify(rows).length).toBeLessThan(2000)
+  await tasks.close()
 })
 
 test('task.list marks the runs that got no response', async () => {

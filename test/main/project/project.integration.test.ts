@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync } 
 import { join } from 'node:path'
 import iconv from 'iconv-lite'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { listedTask } from '../../../src/shared/task/stored/listed-task.ts'
 import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
 import { readProto } from '../../../src/main/proto/read-proto.ts'
 import { MASK } from '../../../src/shared/task/masking.ts'
@@ -36,6 +37,9 @@ describe('a project folder', () => {
     )
     expect((await api['project.get']({})).broken).toEqual([])
     expect(await api['project.preview']({})).toEqual(await api['task.list']({}))
+    expect(await api['task.rows']({})).toEqual(
+      (await api['task.list']({})).map(({ task, recent }) => ({ task: listedTask(task), recent })),
+    )
   })
 
   test('refuses one scenario of a script, because its file would execute all', async () => {

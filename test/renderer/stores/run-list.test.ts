@@ -5,9 +5,8 @@ import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
 import { UNDO_MS } from '../../../src/renderer/src/stores/notices.ts'
 import { useRuns } from '../../../src/renderer/src/stores/runs.ts'
 import { useTasks } from '../../../src/renderer/src/stores/tasks.ts'
-import type { TaskRow } from '../../../src/shared/contract/contract.ts'
 import { createScriptedBridge, emptyScript, type ScriptedBridge } from '../scripted-bridge.ts'
-import { runView } from '../synthetic-run.ts'
+import { runView, SPEC } from '../synthetic-run.ts'
 
 let bridge: ScriptedBridge
 const { run } = runView(0)
@@ -53,7 +52,7 @@ test('a run is deleted if the page is closed while that could still be undone', 
 })
 
 test('the list of tasks no longer shows a deleted run as the last one', async () => {
-  const rowWith = (runId: string) => ({ task: { id: 't' }, recent: [{ runId }] }) as TaskRow
+  const rowWith = (runId: string) => ({ task: { id: 't', spec: SPEC }, recent: [{ runId }] }) as never
   useTasks().rows = [rowWith('a')]
   bridge.script.tasks = [rowWith('b')]
   remove('a')

@@ -1,7 +1,6 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { beforeEach, expect, test, vi } from 'vitest'
 import { createApp } from 'vue'
-import type { TaskRow } from '../../../src/shared/contract/contract.ts'
 import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
 import { useTasks } from '../../../src/renderer/src/stores/tasks.ts'
 import { createScriptedBridge, emptyScript, scriptedTask, type ScriptedBridge } from '../scripted-bridge.ts'
@@ -17,7 +16,7 @@ beforeEach(() => {
   requests = []
   const invoke = bridge.invoke.bind(bridge)
   bridge.invoke = (command, input) => {
-    if (command !== 'task.list') return invoke(command, input)
+    if (command !== 'task.rows') return invoke(command, input)
     const { promise, resolve } = Promise.withResolvers<never>()
     const rows = [...bridge.script.tasks]
     requests.push({ reply: () => resolve(rows as never) })
@@ -30,7 +29,7 @@ beforeEach(() => {
 })
 
 function change(id: string): void {
-  const row: TaskRow = { task: scriptedTask(id, SPEC, 0), recent: [] }
+  const row = { task: scriptedTask(id, SPEC, 0), recent: [] }
   bridge.script.tasks = [...bridge.script.tasks, row]
   bridge.send('task:changed', { id })
 }

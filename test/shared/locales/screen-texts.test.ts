@@ -76,6 +76,7 @@ const EXCEPTIONS: Record<string, string[]> = {
     'redis.sameSecret',
     'redis.setSecret',
   ],
+  'no list has a damaged run, so no button can delete it': ['run.deleteDamaged', 'run.skipped'],
   'it explains the command that the user has asked for': ['export.scriptOnly', 'handOver.target', 'join.commandsToo'],
   'it quotes another program': [
     'curl.example',

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { useWholeTask } from '../composables/use-whole-task.ts'
 import { computed, reactive, shallowRef, watch } from 'vue'
 import { AppError } from '../../../shared/errors.ts'
 import { PERIOD_SECONDS, periodOf, plainNumber } from '../../../shared/format.ts'
@@ -43,11 +44,12 @@ const UNCHANGED = { by: null, from: null, ceiling: '' }
 const form = reactive<CapacityForm>(
   capacity.entered?.taskId === firstId ? { ...capacity.entered } : { ...UNCHANGED, taskId: firstId, hold: '20s' },
 )
-const spec = computed(() => tasks.rows.find(({ task }) => task.id === form.taskId)?.task.spec)
+const chosen = useWholeTask(() => known(form.taskId) ?? '')
+const spec = computed(() => chosen.task.value?.spec)
 /** No script is executed only because it is the first of the list. */
 const mayPrepare = computed(
   () =>
-    !spec.value?.script ||
+    !chosen.listed.value?.spec.script ||
     form.taskId !== options.value[0]?.value ||
     (props.task ?? form.by ?? form.from) !== null ||
     form.ceiling !== '',
@@ -67,7 +69,7 @@ watch(
 
 const by = computed({
   get: () => form.by ?? preview.value?.by ?? 'users',
-  set: (chosen) => Object.assign(form, UNCHANGED, { by: chosen }),
+  set: (term) => Object.assign(form, UNCHANGED, { by: term }),
 })
 const terms = computed(() => [
   { value: 'users' as const, label: t('capacity.byUsers') },

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import type { RouteLocationRaw } from 'vue-router'
-import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { Contents } from '../../../shared/task/stored/listed-task.ts'
 import { taskText } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
 
 /** The table cell with the name of a task or a run as a link, and a short description of its requests below. */
-defineProps<{ name: string; to: RouteLocationRaw; spec: TaskSpec; place?: string | undefined }>()
+defineProps<{ name: string; to: RouteLocationRaw; contents: Contents; place?: string | undefined }>()
 const { t } = useText()
 </script>
 
@@ -15,7 +15,7 @@ const { t } = useText()
       <b class="truncate">{{ name }}</b>
     </RouterLink>
     <slot />
-    <span class="truncate mono dim">{{ place && place !== name ? `${place} · ` : '' }}{{ taskText(spec, t) }}</span>
+    <span class="truncate mono dim">{{ place && place !== name ? `${place} · ` : '' }}{{ taskText(contents, t) }}</span>
   </td>
 </template>
 

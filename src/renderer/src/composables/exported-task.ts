@@ -15,7 +15,7 @@ export interface ExportedTask {
   entry?: string
 }
 
-export function formatsOf({ script }: TaskSpec): TaskFormat[] {
+export function formatsOf({ script }: { script?: object }): TaskFormat[] {
   return script === undefined ? ['yaml', 'json'] : ['script', 'yaml', 'json']
 }
 

@@ -1,12 +1,13 @@
+import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
-import type { Task, TaskSpec } from '../../../shared/task/task.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 
 /** The formats of a single copied request. */
 export const COPIED = [undefined, 'curl', 'fetch', 'powershell']
 
 /** The task that an import may be a new version of: the newest with its name, or else with its script file. */
-export function taskOfImport({ spec, format, whole }: Imported, tasks: readonly Task[]): Task | undefined {
+export function taskOfImport({ spec, format, whole }: Imported, tasks: readonly ListedTask[]): ListedTask | undefined {
   // Copied requests are named after their URL, which many tasks share.
   if (whole !== true && COPIED.includes(format)) return undefined
   const newest = tasks.toSorted((a, b) => b.updatedAt - a.updatedAt)

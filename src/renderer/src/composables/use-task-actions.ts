@@ -1,8 +1,10 @@
+import { lightSpec } from '../../../shared/task/stored/large-texts.ts'
 import { useRouter } from 'vue-router'
 import { fileNameOf } from '../../../shared/file-name.ts'
 import { quoteForAnyShell, shellCommand, type Shell } from '../../../shared/shell-command.ts'
 import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
-import type { Task, TaskSpec } from '../../../shared/task/task.ts'
+import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import { taskCommand } from '../../../shared/task/commands/task-command.ts'
 import { toCurl } from '../../../shared/task/commands/to-curl.ts'
 import { useBin } from '../stores/bin.ts'
@@ -20,7 +22,7 @@ export function useTaskActions() {
   const [tasks, bin, notices, router] = [useTasks(), useBin(), useNotices(), useRouter()]
   const { t } = useText()
 
-  async function clone(task: Task): Promise<void> {
+  async function clone(task: ListedTask): Promise<void> {
     try {
       await router.push({ name: 'task', params: { id: (await tasks.clone(task.id)).id } })
     } catch (error) {
@@ -28,7 +30,7 @@ export function useTaskActions() {
     }
   }
 
-  async function remove(chosen: readonly Task[]): Promise<void> {
+  async function remove(chosen: readonly ListedTask[]): Promise<void> {
     const ids = await bin.add(chosen.map(({ id }) => id))
     const first = chosen.find(({ id }) => id === ids[0])
     if (first === undefined) return
@@ -46,7 +48,7 @@ function useExports() {
   const [copy, save, { t }, command] = [useCopy(), useSave(), useText(), useCommandItem()]
 
   /** Exports a task as a file for `stampede run` or for another machine, with its secrets masked. */
-  async function exportFile({ id }: Task, format: TaskFormat): Promise<void> {
+  async function exportFile({ id }: ListedTask, format: TaskFormat): Promise<void> {
     try {
       const { spec } = await tasks.get(id)
       const { name, mediaType, content, entry } = await exportedTask(spec, format)
@@ -63,9 +65,19 @@ function useExports() {
     return copy(toCurl(spec))
   }
 
+  function copyCurlOf({ id }: ListedTask): Promise<void> {
+    return tasks.get(id).then(({ spec }) => copyCurl(spec), notices.showError)
+  }
+
   /** Copies a `stampede` command: with the whole task and masked secrets if flags can express it, otherwise with its file. */
-  async function copyCommand({ id, spec, file }: Task, shell: Shell): Promise<void> {
-    const ofFlags = taskCommand(spec, shell)
+  async function copyCommand({ id, spec, file }: ListedTask, shell: Shell): Promise<void> {
+    const task = await tasks.get(id).catch(notices.showError)
+    if (!task) return
+    // A large body or data file is left to the file, as no shell takes it.
+    const ofFlags = taskCommand(
+      lightSpec(task.spec, () => ''),
+      shell,
+    )
     if (ofFlags !== null) return copy(ofFlags)
     const path = file?.path ?? `${fileNameOf(spec.name)}.yaml`
     const { environment } = environments.choice
@@ -85,5 +97,5 @@ function useExports() {
     )
   }
 
-  return { handOver, exportFile, copyCurl, copyCommand }
+  return { handOver, exportFile, copyCurl, copyCurlOf, copyCommand }
 }

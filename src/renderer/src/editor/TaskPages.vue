@@ -1,4 +1,6 @@
 <script setup lang="ts">
+import { joinedLoad } from '../../../shared/task/load/joined-load.ts'
+import { shownUnit } from '../../../shared/task/workload/visit-length.ts'
 import { TabsContent, TabsRoot } from 'reka-ui'
 import { computed, defineAsyncComponent } from 'vue'
 import { scenariosText } from '../labels/scenario-load.ts'
@@ -81,8 +83,10 @@ function noteOf(name: PageName): string {
       if (form.scenarios.length > 0) return String(form.scenarios.flatMap(({ steps }) => steps).length)
       return workload.stepwise ? String(workload.steps.length) : ''
     case 'load':
-      if (form.scenarios.length > 0) return spec === null ? '' : scenariosText(spec, t)
-      return load === null ? '' : taskLoadText({ load, ...(workload.stepwise ? { steps: [] } : {}) }, t)
+      if (form.scenarios.length > 0) return spec === null ? '' : scenariosText(joinedLoad(spec), shownUnit(spec), t)
+      return load === null
+        ? ''
+        : taskLoadText(load, shownUnit({ load, ...(workload.stepwise ? { steps: [] } : {}) }), t)
     case 'auth':
       return auth.type === 'none' ? '' : t(`auth.short.${auth.type}`)
     case 'transport':

@@ -1,5 +1,5 @@
 import { useRouter } from 'vue-router'
-import type { Task } from '../../../shared/task/task.ts'
+import { listedTask, type ListedTask } from '../../../shared/task/stored/listed-task.ts'
 import type { MenuItem } from '../composables/menu-item.ts'
 import { useCommandItems } from '../composables/use-commands.ts'
 import { useTaskActions } from '../composables/use-task-actions.ts'
@@ -16,10 +16,10 @@ import type { Draft } from './draft/draft.ts'
 export function useExportCommands(draft: Draft, whenSaved: (action: (id: string) => unknown) => Promise<void>): void {
   const [bridge, tasks, { exportsOf, cloneOf }] = [useBridge(), useTasks(), useTaskMenu()]
   const [router, { remove }, { t }] = [useRouter(), useTaskActions(), useText()]
-  const itemsOf = (task: Task): MenuItem[] => [cloneOf(task), ...exportsOf(task)]
+  const itemsOf = (task: ListedTask): MenuItem[] => [cloneOf(task), ...exportsOf(task)]
   const runSaved = (label: string): Promise<void> =>
     whenSaved(async (id) => {
-      const saved = itemsOf(await bridge.invoke('task.get', { id })).find((item) => item.label === label)
+      const saved = itemsOf(listedTask(await bridge.invoke('task.get', { id }))).find((item) => item.label === label)
       if (saved?.disabled !== true) saved?.run()
     })
   useCommandItems(() => {

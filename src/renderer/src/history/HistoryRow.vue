@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { contentsOfTask } from '../../../shared/task/stored/listed-task.ts'
 import { computed, ref } from 'vue'
 import { useRouter } from 'vue-router'
 import { elapsed, latency, percent } from '../../../shared/format.ts'
@@ -89,7 +90,7 @@ useCommandItems(() => (props.hasCommands ? menu.value : []))
       class="name"
       :name="isLevel && load ? load : run.taskName"
       :to="{ name: 'run', params: { id: run.id } }"
-      :spec="run.spec"
+      :contents="contentsOfTask(run.spec)"
     >
       <span v-if="run.baseline || run.environment || run.pinned || run.note || tags.length > 0" class="truncate marks"
         ><b v-if="run.baseline">★ {{ t('history.baseline') }}</b><b v-if="run.pinned">⚑ {{ t('history.pinned') }}</b

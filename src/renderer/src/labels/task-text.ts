@@ -9,14 +9,12 @@ import {
   rateStages,
   totalIterations,
   userStages,
-  writtenIterations,
   writtenUsers,
 } from '../../../shared/task/load/load.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
-import type { LoadSpec, RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { LoadSpec, RequestSpec } from '../../../shared/task/task.ts'
 import type { Text } from '../locales/use-text.ts'
-import { shownUnit } from '../../../shared/task/workload/visit-length.ts'
-import { hasScenarios, scenarioNames } from '../../../shared/task/parts.ts'
+import type { Contents, TaskOutline } from '../../../shared/task/stored/listed-task.ts'
 
 /**
  * Returns a short description of a request: `POST /v1/orders`, `WebSocket /room/7`, `TCP 10.0.0.5:6379` or
@@ -41,14 +39,12 @@ export function targetText({ method, url }: Pick<RequestSpec, 'method' | 'url'>)
 }
 
 /** Returns a short description of a task for lists: `3 steps · gRPC · holds`. */
-export function taskText(task: Pick<TaskSpec, 'request' | 'steps' | 'scenarios'>, t: Text['t']): string {
-  if (hasScenarios(task)) return t('tasks.scenarios', { n: scenarioNames(task).length })
-  const { request, steps } = task
-  const requests = steps?.filter(({ disabled }) => disabled !== true).map((step) => step.request) ?? [request]
+export function taskText({ request, scenarios, steps, hasGrpc, holds }: Contents, t: Text['t']): string {
+  if (scenarios !== undefined) return t('tasks.scenarios', { n: scenarios })
   return [
-    steps === undefined ? targetText(request) : t('tasks.steps', { n: steps.length }),
-    ...(steps !== undefined && requests.some(({ url }) => protocolOf(url) === 'grpc') ? ['gRPC'] : []),
-    ...(requests.some(({ hold }) => hold !== undefined) ? [t('hold.task')] : []),
+    steps === undefined ? targetText(request) : t('tasks.steps', { n: steps }),
+    ...(steps !== undefined && hasGrpc ? ['gRPC'] : []),
+    ...(holds ? [t('hold.task')] : []),
   ].join(' · ')
 }
 
@@ -58,11 +54,7 @@ export function tagTexts({ tags }: Pick<Run, 'tags'>): string[] {
 }
 
 /** Returns a short description of a load: `500 req/s · 30s`. */
-export function taskLoadText(spec: Pick<TaskSpec, 'load' | 'steps' | 'script' | 'scenarios'>, t: Text['t']): string {
-  const { load, script } = spec
-  // The list of a project executes no script, so it does not know its options.
-  if (script !== undefined && script.options === undefined && writtenIterations(load) === 1) return t('load.ofScript')
-  const unit = shownUnit(spec)
+export function taskLoadText(load: LoadSpec, unit: TaskOutline['unit'], t: Text['t']): string {
   const amount = t(unit.startsWith('req') ? 'load.requests' : 'load.iterations', {
     n: totalIterations(load) ?? 0,
     count: count(totalIterations(load) ?? 0),

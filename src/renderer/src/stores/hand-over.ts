@@ -1,11 +1,11 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
 import type { MovedTask } from '../../../shared/contract/project.ts'
-import type { Task } from '../../../shared/task/task.ts'
+import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
 
 export interface AskedMove {
-  own: readonly Task[]
-  ofOthers: readonly Task[]
+  own: readonly ListedTask[]
+  ofOthers: readonly ListedTask[]
 }
 
 /** The dialogs that say what a task needs on another machine. They outlive the row that has opened them. */

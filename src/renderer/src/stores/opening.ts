@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { reactive, ref, shallowRef } from 'vue'
-import type { Task } from '../../../shared/task/task.ts'
+import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
 import type { Pasted } from './tasks.ts'
 
 /** The progress is shown only if opening takes longer than this. */
@@ -37,7 +37,7 @@ export interface PropertiesAsked {
 export const useOpening = defineStore('opening', () => {
   const shown = ref<Opening[]>([])
   /** Imports whose task exists already. They wait for the user's choice. */
-  const repeated = shallowRef<{ imported: Pasted; task: Task }[]>([])
+  const repeated = shallowRef<{ imported: Pasted; task: ListedTask }[]>([])
   /** The collections in a folder, of which the user has to choose one. */
   const collections = shallowRef<{ name: string; paths: string[]; choose: (path: string) => Promise<void> } | null>(
     null,

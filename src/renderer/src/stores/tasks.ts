@@ -1,3 +1,4 @@
+import { listedTask } from '../../../shared/task/stored/listed-task.ts'
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import type { Input, Imported, ImportInput, TaskRow } from '../../../shared/contract/contract.ts'
@@ -36,7 +37,7 @@ export interface Pasted extends Imported {
   beside?: readonly FileBeside[]
 }
 
-export function isLive(task: Task): boolean {
+export function isLive(task: Pick<Task, 'status'>): boolean {
   return LIVE.has(task.status)
 }
 
@@ -99,7 +100,7 @@ function createList() {
   async function load(): Promise<void> {
     if (isFirstLoad) void preview().catch(() => undefined)
     isFirstLoad = false
-    const both = Promise.all([bridge.invoke('task.list', {}), bridge.invoke('project.get', {})])
+    const both = Promise.all([bridge.invoke('task.rows', {}), bridge.invoke('project.get', {})])
     await reads.read(both, ([list, folder]) => {
       rows.value = list
       project.value = folder
@@ -109,7 +110,9 @@ function createList() {
 
   /** Shows the first tasks of a large project folder while the others are being read. */
   async function preview(): Promise<void> {
-    await reads.read(bridge.invoke('project.preview', {}), (first) => (rows.value = first))
+    await reads.read(bridge.invoke('project.preview', {}), (first) => {
+      rows.value = first.map(({ task, recent }) => ({ task: listedTask(task), recent }))
+    })
   }
 
   return { rows, project, loaded, load }

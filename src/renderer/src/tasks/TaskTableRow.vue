@@ -20,7 +20,6 @@ import { useText } from '../locales/use-text.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { isSameVariant } from '../../../shared/task/load/load-variant.ts'
 import { writtenIterations } from '../../../shared/task/load/load.ts'
-import { hasScenarios } from '../../../shared/task/parts.ts'
 
 const props = defineProps<{ row: TaskRow; selected: boolean; menuOf: (row: TaskRow) => (MenuItem | Submenu)[] }>()
 defineEmits<{ select: [on: boolean] }>()
@@ -51,8 +50,11 @@ const open = (): unknown => router.push({ name: 'task', params: { id: task.value
 const load = computed(() => {
   const { spec, file } = task.value
   // The list executes no script, so it does not know its options.
-  if (file !== undefined && spec.script !== undefined && writtenIterations(spec.load) === 1) return t('folder.ofScript')
-  return (hasScenarios(spec) ? scenariosText : taskLoadText)(spec, t)
+  if (spec.script !== undefined && writtenIterations(spec.load) === 1) {
+    if (file !== undefined) return t('folder.ofScript')
+    if (!spec.script.hasOptions && spec.joinedLoad === undefined) return t('load.ofScript')
+  }
+  return spec.joinedLoad ? scenariosText(spec.joinedLoad, spec.unit, t) : taskLoadText(spec.load, spec.unit, t)
 })
 </script>
 
@@ -68,7 +70,7 @@ const load = computed(() => {
       class="name"
       :name="task.spec.name"
       :to="{ name: 'task', params: { id: task.id } }"
-      :spec="task.spec"
+      :contents="task.spec"
       :place="canMove ? t('folder.notInFolder') : task.file?.path"
     />
     <td class="load truncate" :title="load">{{ load }}</td>

@@ -3,7 +3,7 @@ import { computed, ref, useTemplateRef } from 'vue'
 import { useRouter } from 'vue-router'
 import type { CommandId } from '../../../shared/app-commands.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
-import type { Task } from '../../../shared/task/task.ts'
+import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
 import ActionMenu from '../components/ActionMenu.vue'
 import type { MenuItem, Submenu } from '../composables/menu-item.ts'
 import { useExamples } from '../composables/use-examples.ts'
@@ -40,7 +40,6 @@ import SuccessorBanner from '../components/SuccessorBanner.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import ProjectBar from '../project/ProjectBar.vue'
 import { useProjectActions } from '../project/use-project.ts'
-import { mainRequest } from '../../../shared/task/steps/main-request.ts'
 
 /** The task list: running tasks first, then all others grouped by folder. */
 const tasks = useTasks()
@@ -70,7 +69,7 @@ const shown = computed(() => {
   const text = filter.value.trim().toLowerCase()
   if (text === '') return tasks.resting
   return tasks.resting.filter(({ task }) =>
-    `${task.spec.name} ${task.file?.path ?? ''} ${folderOf(task.spec)} ${mainRequest(task.spec).method} ${mainRequest(task.spec).url}`
+    `${task.spec.name} ${task.file?.path ?? ''} ${folderOf(task.spec)} ${task.spec.mainRequest.method} ${task.spec.mainRequest.url}`
       .toLowerCase()
       .includes(text),
   )
@@ -92,9 +91,9 @@ async function runTogether(): Promise<void> {
 }
 
 /** The tasks to move while the dialog asks for their folder. */
-const moved = ref<readonly Task[]>([])
+const moved = ref<readonly ListedTask[]>([])
 const isMoving = ref(false)
-function askFolder(chosen: readonly Task[]): void {
+function askFolder(chosen: readonly ListedTask[]): void {
   moved.value = chosen
   isMoving.value = true
 }

@@ -2,8 +2,7 @@ import { useRouter, type RouteLocationRaw } from 'vue-router'
 import { APP_COMMANDS, type CommandId } from '../../../shared/app-commands.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
 import { shellsOf } from '../../../shared/shell-command.ts'
-import { isForCurl } from '../../../shared/task/commands/to-curl.ts'
-import type { Task } from '../../../shared/task/task.ts'
+import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
 import type { MenuItem, Submenu } from '../composables/menu-item.ts'
 import { formatsOf } from '../composables/exported-task.ts'
 import { useTaskActions } from '../composables/use-task-actions.ts'
@@ -21,8 +20,8 @@ export interface TaskMenu {
   /** @param move asks for the group of the task. */
   menuOf: (row: TaskRow, move: () => void) => (MenuItem | Submenu)[]
   /** The ways to copy or export a task, without the hand-over. */
-  exportsOf: (task: Task) => MenuItem[]
-  cloneOf: (task: Task) => MenuItem
+  exportsOf: (task: ListedTask) => MenuItem[]
+  cloneOf: (task: ListedTask) => MenuItem
 }
 
 /** The menu of a task, for its row and for the palette. */
@@ -35,13 +34,13 @@ export function useTaskMenu(): TaskMenu {
     command: id,
   })
 
-  const cloneOf = (task: Task): MenuItem => ({ label: t('tasks.clone'), run: () => void actions.clone(task) })
-  const exportsOf = (task: Task): MenuItem[] => [
+  const cloneOf = (task: ListedTask): MenuItem => ({ label: t('tasks.clone'), run: () => void actions.clone(task) })
+  const exportsOf = (task: ListedTask): MenuItem[] => [
     ...formatsOf(task.spec).map((format) => ({
       label: t(`export.${format}`),
       run: () => void actions.exportFile(task, format),
     })),
-    { label: t('tasks.copyCurl'), disabled: !isForCurl(task.spec), run: () => void actions.copyCurl(task.spec) },
+    { label: t('tasks.copyCurl'), disabled: !task.spec.isForCurl, run: () => void actions.copyCurlOf(task) },
     ...shellsOf(navigator.platform).map((shell) => ({
       label: t(`tasks.copyCommand.${shell}`),
       run: () => void actions.copyCommand(task, shell),

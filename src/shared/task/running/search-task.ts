@@ -8,7 +8,7 @@ export function isSearchId(value: string): boolean {
 }
 
 /** A search makes a task for itself. */
-export function isSearchTask({ spec }: Pick<Task, 'spec'>): boolean {
+export function isSearchTask({ spec }: { spec: Pick<Task['spec'], 'tags'> }): boolean {
   return SEARCH_TAG in spec.tags
 }
 

@@ -43,7 +43,7 @@ export interface MergeOptions {
   parse?: Parse
 }
 
-export function takesRecording({ script }: TaskSpec): boolean {
+export function takesRecording({ script }: { script?: object }): boolean {
   return script === undefined
 }
 

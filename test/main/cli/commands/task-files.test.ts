@@ -143,7 +143,10 @@ steps: [{ name: a, ${login} }, { name: b, ${login} }, { name: c, request: { url:
 test('the rates in the format of k6 do not include the warm-up', async () => {
   const ended = await run('load: { rate: 10, warmup: 1s, duration: 1s }\nrequest: { url: URL/ }', ['-o', 'k6=k6.json'])
   const { count, rate } = JSON.parse(readFileSync(join(folder.path, 'k6.json'), 'utf8')).metrics.http_reqs.values
-  expect(rate).toBeCloseTo((1000 * count) / (summaryOf(ended).run.durationMs - 1000))
+  // A late last answer makes the run longer, but not the time in which load was sent.
+  const slowest = (1000 * count) / (summaryOf(ended).run.durationMs - 1000)
+  expect(rate).toBeGreaterThanOrEqual(slowest - 0.005)
+  expect(rate).toBeLessThanOrEqual(count + 0.005)
 })
 
 describe('no secret is shown', () => {
