@@ -28,10 +28,10 @@ const PLANS: readonly ((fields: Fields) => boolean)[] = [
 ]
 const K6_OPTIONS = ['vus', 'stages', 'iterations', 'rps', 'setupTimeout', 'noConnectionReuse']
 /** Artillery, with its `config` in another file. Its `scenarios` are a list, unlike those of a Stampede task. */
-const LISTED_SCENARIOS = /^scenarios:[ \t\r]*(?:#[^\n]*)?\n(?:[ \t\r]*(?:#[^\n]*)?\n)*[ \t]*- /m
-/** vegeta: a request in one line. */
+const LISTED_SCENARIOS = /^scenarios:[ \t\r]*(?:#[^\n]*)?\n(?:[ \t\r]*(?:#[^\n]*)?\n){0,10000}[ \t]*- /m
+/** vegeta: a request in one line. Comments before it are counted, because millions would overflow the stack. */
 const TARGET =
-  /^(?:[ \t\r]*(?:#[^\n]*)?\n)*[ \t]*(?:(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS)\s+https?:\/\/|\{"method":)/
+  /^(?:[ \t\r]*(?:#[^\n]*)?\n){0,10000}[ \t]*(?:(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS)\s+https?:\/\/|\{"method":)/
 
 /** Recognizes a file by its start, or by its top-level fields. */
 export function isForeignPlan(text: string): boolean {

@@ -30,3 +30,7 @@ describe('a plan of another tool is recognized', () => {
     ['a URL', 'http://shop.test/execution:'],
   ])('but not %s', (_, text) => expect(isForeignPlan(text)).toBe(false))
 })
+
+it('a task after millions of comments is no plan', () => {
+  expect(isForeignPlan(`${'#\n'.repeat(3_000_000)}request: { url: 'http://h/' }\n`)).toBe(false)
+})

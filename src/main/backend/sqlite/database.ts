@@ -5,7 +5,7 @@ import { crc32 } from 'node:zlib'
 import { errorReason, type AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import { opened, openedToRead, removeSpareCopy } from './connection.ts'
+import { opened, openedToRead } from './connection.ts'
 import { asAppError, fullDisk, isDamage, isOfStore, isRefusedWrite, readOnlyFile } from './errors.ts'
 import { markAsDamaged, needsRepair, repair } from './repair.ts'
 import type { Row } from './rows.ts'
@@ -125,6 +125,11 @@ export class SqliteDatabase {
     }
   }
 
+  /** Moves the log into the file and empties it, so that neither keeps what was deleted. */
+  emptyLog(): void {
+    if (this.isWritableFile) this.get('PRAGMA wal_checkpoint(TRUNCATE)')
+  }
+
   /** Runs `step`, and once more after a repair if it meets damage. Turns errors of the store into AppErrors. */
   guarded<T>(step: () => T): T {
     if (this.#isInStatement) return step()
@@ -202,8 +207,6 @@ export class SqliteDatabase {
     const message = needsRepair(path) ? repair(path, this.#now()) : null
     if (message !== null) repairs.getOrInsert(path, []).push(message)
     this.#isDamaged = needsRepair(path)
-    // The copy of a store that the user has removed must not bring its tasks back.
-    if (!existsSync(path)) removeSpareCopy(path)
   }
 
   /** Returns whether the file is whole again. */

@@ -26,8 +26,8 @@ export function markAsDamaged(path: string): void {
 }
 
 export function needsRepair(path: string): boolean {
-  // SQLite takes a file that has lost all its content for a new one.
-  const isEmptied = statSync(path, { throwIfNoEntry: false })?.size === 0 && existsSync(spareCopyOf(path))
+  // SQLite takes a file that is missing, or has lost all its content, for a new one.
+  const isEmptied = (statSync(path, { throwIfNoEntry: false })?.size ?? 0) === 0 && existsSync(spareCopyOf(path))
   if (isEmptied) markAsDamaged(path)
   return existsSync(markerOf(path))
 }
@@ -55,11 +55,7 @@ function withLock<T>(file: string, step: () => T): T {
 }
 
 function replace(path: string, fresh: string, now: number): Text | null {
-  if (!existsSync(path)) {
-    // The user has removed the store, or a repair was killed between its last two steps.
-    if (existsSync(fresh)) renameSync(fresh, path)
-    return null
-  }
+  if (!existsSync(path)) return replaceMissing(path, fresh)
   const remove = (): void => ['', '-journal'].forEach((part) => rmSync(fresh + part, { force: true }))
   remove()
   let losses: Text[]
@@ -76,6 +72,18 @@ function replace(path: string, fresh: string, now: number): Text | null {
   if (losses.length === 0) return msg('store.repaired', { path, name })
   const lost = losses.reduce((first, second) => msg('store.lostBoth', { first, second }))
   return msg('store.repairedWithLoss', { path, lost, name })
+}
+
+function replaceMissing(path: string, fresh: string): Text | null {
+  const copy = spareCopyOf(path)
+  // A repair that was killed between its last two steps has left its new file.
+  const isFromCopy = !existsSync(fresh) && existsSync(copy)
+  if (existsSync(copy)) {
+    using database = opened(fresh, 'DELETE')
+    addSpareCopy(copy, database)
+  }
+  if (existsSync(fresh)) renameSync(fresh, path)
+  return isFromCopy ? msg('store.missing', { path, copy }) : null
 }
 
 /** Whether the version and the list of tables can be read. Throws if another process has the file open. */

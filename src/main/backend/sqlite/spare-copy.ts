@@ -27,10 +27,7 @@ export class SpareCopy {
 
   /** To be called after tasks were created, edited, deleted or erased. */
   followTasks(ids: readonly string[]): void {
-    this.#write((copy) => {
-      for (const id of ids) this.#copyTask(copy, id)
-      copy.exec('DELETE FROM large_texts WHERE hash NOT IN (SELECT hash FROM large_text_owners)')
-    })
+    this.#write((copy) => ids.forEach((id) => this.#copyTask(copy, id)))
   }
 
   followSetting(key: string): void {
@@ -45,9 +42,9 @@ export class SpareCopy {
       this.#store.withoutRepair(() => {
         using copy = opened(spareCopyOf(path), 'DELETE')
         copy.exec('BEGIN IMMEDIATE')
-        if (isComplete(copy)) change(copy)
-        else this.#copyAll(copy)
-        copy.exec('COMMIT')
+        change(copy)
+        if (!isComplete(copy) || !this.#hasAllTasks(copy)) this.#copyAll(copy)
+        copy.exec('DELETE FROM large_texts WHERE hash NOT IN (SELECT hash FROM large_text_owners); COMMIT')
       })
     } catch {
       // A damaged store needs its copy, even one that lacks the last edit.
@@ -63,8 +60,15 @@ export class SpareCopy {
     }
   }
 
+  /** False if the copy or the store comes from a backup. */
+  #hasAllTasks(copy: DatabaseSync): boolean {
+    const ids = 'SELECT group_concat(id ORDER BY id) AS ids FROM tasks'
+    return copy.prepare(ids).get()!['ids'] === this.#store.get(ids)!['ids']
+  }
+
   #copyAll(copy: DatabaseSync): void {
-    for (const { id } of this.#store.all('SELECT id FROM tasks')) this.#copyTask(copy, id as string)
+    const tasks = [...this.#store.all('SELECT id FROM tasks'), ...copy.prepare('SELECT id FROM tasks').all()]
+    for (const id of new Set(tasks.map((row) => row['id'] as string))) this.#copyTask(copy, id)
     for (const { key } of this.#store.all("SELECT key FROM settings WHERE key NOT LIKE 'sync/%'"))
       this.#copySetting(copy, key as string)
     markAsComplete(copy)

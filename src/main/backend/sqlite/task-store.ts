@@ -471,6 +471,7 @@ class SqliteTaskStore implements LocalTaskStore {
           this.#database.run('DELETE FROM checksums WHERE owner = ?', id)
       this.#texts.tidy()
     })
+    this.#database.emptyLog()
   }
 
   #insert(task: Task): void {

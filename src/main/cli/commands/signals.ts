@@ -26,7 +26,7 @@ export function stopOnSignal(stop: () => Promise<unknown>): {
     if (first !== null && now - firstAt < 3000) process.exit(exitCodeOfSignal(signal))
     first ??= signal
     firstAt = now
-    process.stderr.write('\nStopping. Press Ctrl-C again within 3 s to exit at once.\n')
+    process.stderr.write('\nStopping. Press Ctrl-C again within 3 s to exit at once, without a result or a teardown.\n')
     stop().catch(() => resolve())
   }
   for (const signal of STOP_SIGNALS) process.on(signal, onSignal)

@@ -20,6 +20,8 @@ export const store = {
   'store.damaged': '{path} is damaged. It is repaired at the next start, if no other Stampede has it open.',
   'store.repaired': '{path} was damaged, and is repaired. Nothing is lost. The damaged file is kept as {name}.',
   'store.repairedWithLoss': '{path} was damaged, and is repaired. Lost: {lost}. The damaged file is kept as {name}.',
+  'store.missing':
+    '{path} was missing. Its tasks and settings are restored from {copy}, but not its runs. To start anew, remove both files.',
   'store.lostBoth': '{first}; {second}',
   'store.lost.tasks': 'tasks ({count}: {ids})',
   'store.lost.unknownTasks': 'an unknown number of tasks',

@@ -16,6 +16,7 @@ export const store: Record<keyof typeof english, string> = {
   'store.damaged': '{path}已损坏。下次启动时，如果没有其他 Stampede 打开它，就会修复。',
   'store.repaired': '{path}曾损坏，现已修复，没有丢失数据。损坏的文件保留为{name}。',
   'store.repairedWithLoss': '{path}曾损坏，现已修复。丢失：{lost}。损坏的文件保留为{name}。',
+  'store.missing': '{path}不存在。已从{copy}恢复任务和设置，但不包括运行。如需从头开始，请删除这两个文件。',
   'store.lostBoth': '{first}；{second}',
   'store.lost.tasks': '任务（{count} 个：{ids}）',
   'store.lost.unknownTasks': '数量未知的任务',

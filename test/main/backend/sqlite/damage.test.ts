@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -318,7 +318,8 @@ describe('the spare copy', () => {
     await store.change(id, { type: 'aborted', reason: '' })
     await store.delete(id)
     await store.erase(id)
-    expect(copyHas('second secret')).toBe(false)
+    const files = ['', '-wal', '-copy'].map((part) => readFileSync(path + part))
+    expect(files.map((bytes) => bytes.includes('second secret'))).toEqual([false, false, false])
   })
 
   test('is made again if it is damaged itself', async () => {
@@ -337,10 +338,17 @@ describe('the spare copy', () => {
     expect(copyHas('task 3')).toBe(true)
   })
 
-  test('goes with a store that the user has removed', async () => {
+  test('brings back the tasks and settings of a store that is missing', async () => {
     rmSync(path)
-    expect((await command((store) => store.tasks())).value).toEqual([])
-    expect(existsSync(`${path}-copy`)).toBe(false)
+    const notices = [expect.stringContaining('was missing. Its tasks and settings are restored')]
+    expect(await command(contentOf)).toEqual({ value: { ...whole, runs: new Map() }, notices })
+  })
+
+  test('catches up at the next edit if it comes from a backup', async () => {
+    await command((store) => store.create(specOf({ name: 'after the backup' })))
+    cpSync(join(original, 'stampede.db-copy'), `${path}-copy`)
+    await command((store) => store.setSetting('other', 'value'))
+    expect(copyHas('after the backup')).toBe(true)
   })
 })
 
