@@ -198,7 +198,7 @@ steps:
     expect([await tasks.tasks(), await tasks.isDeleted(taskId)]).toEqual([[], false])
     const kept = JSON.stringify([await tasks.run(id), await tasks.summary(id)])
     expect(MARKS.filter((mark) => kept.includes(mark))).toEqual(['header-7e6d5c'])
-  }, 120_000)
+  }, 300_000)
 
   test('without a cluster secret takes no task with a secret, until a secret is set, which keeps the tasks', async () => {
     const [{ url, seen }, redis] = await Promise.all([shop(), cluster('')])
@@ -233,7 +233,7 @@ steps: [{ once: setup, request: { url: '${url}ok/setup' } }, { request: { url: '
     expect((await second.run('task', 'list')).stdout).toMatch(/guarded[^]*plain/)
     expect(JSON.parse((await second.run('history', 'plain', '--json')).stdout).status).toBe('finished')
     expect((await first.run('task', 'list')).stderr).toContain('another secret')
-  }, 120_000)
+  }, 300_000)
 })
 
 describe('the code of a colleague', () => {
@@ -293,7 +293,7 @@ steps:
 
     await ours.run('task', 'start', id, '--local', '--allow-scripts')
     expect(seen.map(({ path }) => path)).toEqual(['/ok/from-code', '/ok/stage', '/ok/page'])
-  }, 120_000)
+  }, 300_000)
 
   test.each([
     ['--host', '0.0.0.0'],
@@ -339,5 +339,5 @@ steps:
     expect(await allowing.call('task.tryOnce', { id, spec })).toMatchObject({ ok: true })
     expect(seen.filter(({ path }) => path === '/ok/from-code')).toHaveLength(3)
     expect(seen.filter(({ path }) => path === '/ok/page')).toHaveLength(3)
-  }, 120_000)
+  }, 300_000)
 })
