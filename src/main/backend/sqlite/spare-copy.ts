@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import type { DatabaseSync, SQLInputValue } from 'node:sqlite'
+import { OF_COMMAND } from '../../../shared/task/running/command-task.ts'
 import { hashOf } from '../large-texts.ts'
 import { isComplete, markAsComplete, opened, removeSpareCopy, spareCopyOf } from './connection.ts'
 import type { SqliteDatabase } from './database.ts'
@@ -7,6 +8,9 @@ import { insertInto, isIntact, type Row } from './rows.ts'
 
 /** What a task has only while it runs. It can hold the tokens of a setup. */
 const AT_REST = { status: 'draft', run_id: null, wanted_rate: null, wanted_rates: null, executed: null, owner: null }
+
+/** The task of a command is left out. Its file has it too, and copying its data files would delay each run. */
+const OF_USER = `version NOT GLOB '${OF_COMMAND}*'`
 
 /**
  * A second SQLite file with the tasks and settings, which cannot be measured again. A repair takes from it what it
@@ -22,11 +26,18 @@ export class SpareCopy {
   /** Makes the copy if it is missing, as after an upgrade. */
   complete(): void {
     if (existsSync(spareCopyOf(this.#store.path))) return
-    if (this.#store.get('SELECT 1 FROM tasks UNION ALL SELECT 1 FROM settings') !== undefined) this.#write(() => {})
+    if (
+      this.#store.get(
+        `SELECT 1 FROM settings WHERE key NOT GLOB 'sync/*' UNION ALL SELECT 1 FROM tasks WHERE ${OF_USER}`,
+      ) !== undefined
+    )
+      this.#write(() => {})
   }
 
   /** To be called after tasks were created, edited, deleted or erased. */
   followTasks(ids: readonly string[]): void {
+    const isOfCommand = `SELECT 1 FROM tasks WHERE id = ? AND NOT ${OF_USER}`
+    if (ids.every((id) => this.#store.get(isOfCommand, id) !== undefined)) return
     this.#write((copy) => ids.forEach((id) => this.#copyTask(copy, id)))
   }
 
@@ -62,20 +73,20 @@ export class SpareCopy {
 
   /** False if the copy or the store comes from a backup. */
   #hasAllTasks(copy: DatabaseSync): boolean {
-    const ids = 'SELECT group_concat(id ORDER BY id) AS ids FROM tasks'
+    const ids = `SELECT group_concat(id ORDER BY id) AS ids FROM tasks WHERE ${OF_USER}`
     return copy.prepare(ids).get()!['ids'] === this.#store.get(ids)!['ids']
   }
 
   #copyAll(copy: DatabaseSync): void {
     const tasks = [...this.#store.all('SELECT id FROM tasks'), ...copy.prepare('SELECT id FROM tasks').all()]
     for (const id of new Set(tasks.map((row) => row['id'] as string))) this.#copyTask(copy, id)
-    for (const { key } of this.#store.all("SELECT key FROM settings WHERE key NOT LIKE 'sync/%'"))
+    for (const { key } of this.#store.all("SELECT key FROM settings WHERE key NOT GLOB 'sync/*'"))
       this.#copySetting(copy, key as string)
     markAsComplete(copy)
   }
 
   #copyTask(copy: DatabaseSync, id: string): void {
-    const row = this.#store.get('SELECT * FROM checked_tasks WHERE id = ?', id)
+    const row = this.#store.get(`SELECT * FROM checked_tasks WHERE id = ? AND ${OF_USER}`, id)
     if (row !== undefined && !isIntact(row, 'spec')) return
     copy.prepare('DELETE FROM tasks WHERE id = ?').run(id)
     for (const table of ['large_text_owners', 'checksums']) copy.prepare(`DELETE FROM ${table} WHERE owner = ?`).run(id)

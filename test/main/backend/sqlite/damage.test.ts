@@ -4,6 +4,7 @@ import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { CommandTasks } from '../../../../src/main/app/command-tasks.ts'
 import { opened } from '../../../../src/main/backend/sqlite/connection.ts'
 import { SqliteDatabase } from '../../../../src/main/backend/sqlite/database.ts'
 import { fullDisk } from '../../../../src/main/backend/sqlite/errors.ts'
@@ -320,6 +321,14 @@ describe('the spare copy', () => {
     await store.erase(id)
     const files = ['', '-wal', '-copy'].map((part) => readFileSync(path + part))
     expect(files.map((bytes) => bytes.includes('second secret'))).toEqual([false, false, false])
+  })
+
+  test('has the task of a command only once a user has edited it', async () => {
+    const store = open()
+    const { id } = await new CommandTasks(store).reserve(specOf({ name: 'from a file' }), '', async () => {})
+    expect(copyHas('from a file')).toBe(false)
+    await store.update(id, specOf({ name: 'from a file' }))
+    expect(copyHas('from a file')).toBe(true)
   })
 
   test('is made again if it is damaged itself', async () => {
