@@ -219,6 +219,7 @@ const LAYERS: Record<string, string[]> = {
     'monitors',
     'secrets',
     'commands',
+    'lists',
     'schema',
     'upkeep',
   ],

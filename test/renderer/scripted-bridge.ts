@@ -1,4 +1,4 @@
-import { listedTask } from '../../src/shared/task/stored/listed-task.ts'
+import { listedTask } from '../../src/shared/task/lists/listed-task.ts'
 import { DEFAULT_SETTINGS } from '../../src/shared/contract/default-settings.ts'
 import { matchesFilter } from '../../src/shared/results/views/run-filter.ts'
 import { AppError } from '../../src/shared/errors.ts'

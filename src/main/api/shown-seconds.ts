@@ -1,6 +1,6 @@
 import type { ExportFormat } from '../../shared/contract/contract.ts'
 import type { Point, Summary, SummaryWithoutPoints } from '../../shared/results/summary.ts'
-import { pointPages } from '../backend/run-points.ts'
+import { pagedPoints } from '../../shared/results/views/paged-points.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 
 /**
@@ -25,15 +25,12 @@ export async function readShown(store: StoredResults, runId: string, shows: Show
   const hasUnnotedWarmup = async (): Promise<boolean> =>
     summary.run.measuredFromMs === undefined &&
     (await store.points(runId, { afterMs: -1, limit: 1 })).some(({ warmup }) => warmup)
-  return {
-    ...summary,
-    points: shown === 'outline' || (await hasUnnotedWarmup()) ? await outlineOf(store, summary, runId) : [],
-  }
+  return { ...summary, points: shown === 'outline' || (await hasUnnotedWarmup()) ? await outlineOf(store, runId) : [] }
 }
 
-async function outlineOf(store: StoredResults, summary: SummaryWithoutPoints, runId: string): Promise<Point[]> {
+async function outlineOf(store: StoredResults, runId: string): Promise<Point[]> {
   const all: Point[] = []
-  for await (const points of pointPages(summary, (page) => store.points(runId, page)))
+  for await (const points of pagedPoints((page) => store.points(runId, page)))
     for (const point of points)
       all.push(Object.fromEntries(OUTLINE.map((name) => [name, point[name]])) as unknown as Point)
   return all

@@ -1,4 +1,4 @@
-import { listedTask, type ListedTask } from '../../shared/task/stored/listed-task.ts'
+import { listedTask, type ListedTask } from '../../shared/task/lists/listed-task.ts'
 import { endedScenarios } from '../../shared/results/views/planned-users.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Input, Output, TaskEdit, TaskRow } from '../../shared/contract/contract.ts'

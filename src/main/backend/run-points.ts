@@ -1,7 +1,7 @@
 import type { Point, SummaryWithoutPoints } from '../../shared/results/summary.ts'
+import { pagedPoints, POINTS_PER_PAGE } from '../../shared/results/views/paged-points.ts'
 import type { PointPage } from './task-store.ts'
 
-const PAGE = 2000
 /** A string can have about 512 MB, so a larger result could not be read as JSON. */
 const MAX_JSON_BYTES = 400e6
 
@@ -18,15 +18,16 @@ export async function readAllPoints(result: Result, read: ReadPage): Promise<Poi
  * figures of single nodes and steps are left out. Those of scenarios stay, because reports need them.
  */
 export async function* pointPages({ run, scenarios }: Result, read: ReadPage): AsyncGenerator<Point[]> {
-  let page = await read({ afterMs: -1, limit: PAGE })
-  const isTooLarge = page.length === PAGE && !(await fits(page, run.durationMs / 1000))
   const shortened = ({ steps, moreSteps: _, ...point }: Point): Point => ({
     ...point,
     nodes: [],
     ...(scenarios && { steps }),
   })
-  for (; page.length > 0; page = await read({ afterMs: page.at(-1)!.atMs, limit: PAGE }))
+  let isTooLarge: boolean | undefined
+  for await (const page of pagedPoints(read)) {
+    isTooLarge ??= page.length === POINTS_PER_PAGE && !(await fits(page, run.durationMs / 1000))
     yield isTooLarge ? page.map(shortened) : page
+  }
 }
 
 async function fits(sample: readonly Point[], seconds: number): Promise<boolean> {

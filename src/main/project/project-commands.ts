@@ -1,4 +1,4 @@
-import { listedTask, type ListedTask } from '../../shared/task/stored/listed-task.ts'
+import { listedTask, type ListedTask } from '../../shared/task/lists/listed-task.ts'
 import { dirname, join } from 'node:path'
 import { ulid } from 'ulid'
 import type { Api, Input, ResolvedConflict, TaskRow } from '../../shared/contract/contract.ts'

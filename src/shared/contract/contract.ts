@@ -1,4 +1,4 @@
-import type { ListedTask } from '../task/stored/listed-task.ts'
+import type { ListedTask } from '../task/lists/listed-task.ts'
 import type { Skipped } from '../imports/marks.ts'
 import type { IMPORT_FORMATS } from '../task/import-record.ts'
 import type { NodeInfo } from '../cluster/cluster.ts'

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync } 
 import { join } from 'node:path'
 import iconv from 'iconv-lite'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { listedTask } from '../../../src/shared/task/stored/listed-task.ts'
+import { listedTask } from '../../../src/shared/task/lists/listed-task.ts'
 import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
 import { readProto } from '../../../src/main/proto/read-proto.ts'
 import { MASK } from '../../../src/shared/task/masking.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ref, shallowRef } from 'vue'
 import { createRunCharts } from '../../../src/renderer/src/charts/run-charts.ts'
-import { joinedLoad } from '../../../src/shared/task/load/joined-load.ts'
+import { joinedLoad } from '../../../src/shared/task/lists/joined-load.ts'
 import { plannedNow, ratePlan, sliderScale } from '../../../src/renderer/src/run/rates/rate-plan.ts'
 import { runState } from '../../../src/renderer/src/labels/run-state.ts'
 import { beginsAt, usersOf, viewOfScenario } from '../../../src/renderer/src/labels/scenario-view.ts'

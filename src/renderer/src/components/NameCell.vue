@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import type { RouteLocationRaw } from 'vue-router'
-import type { Contents } from '../../../shared/task/stored/listed-task.ts'
+import type { Contents } from '../../../shared/task/lists/listed-task.ts'
 import { taskText } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
 

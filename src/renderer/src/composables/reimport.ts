@@ -1,4 +1,4 @@
-import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
+import type { ListedTask } from '../../../shared/task/lists/listed-task.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'

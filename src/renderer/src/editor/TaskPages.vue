@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { joinedLoad } from '../../../shared/task/load/joined-load.ts'
+import { joinedLoad } from '../../../shared/task/lists/joined-load.ts'
 import { shownUnit } from '../../../shared/task/workload/visit-length.ts'
 import { TabsContent, TabsRoot } from 'reka-ui'
 import { computed, defineAsyncComponent } from 'vue'

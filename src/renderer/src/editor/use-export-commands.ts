@@ -1,5 +1,5 @@
 import { useRouter } from 'vue-router'
-import { listedTask, type ListedTask } from '../../../shared/task/stored/listed-task.ts'
+import { listedTask, type ListedTask } from '../../../shared/task/lists/listed-task.ts'
 import type { MenuItem } from '../composables/menu-item.ts'
 import { useCommandItems } from '../composables/use-commands.ts'
 import { useTaskActions } from '../composables/use-task-actions.ts'

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { contentsOfTask } from '../../../shared/task/stored/listed-task.ts'
+import { contentsOfTask } from '../../../shared/task/lists/listed-task.ts'
 import { computed, ref } from 'vue'
 import { useRouter } from 'vue-router'
 import { elapsed, latency, percent } from '../../../shared/format.ts'

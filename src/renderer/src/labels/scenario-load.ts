@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../shared/duration.ts'
 import { rate as rateText } from '../../../shared/format.ts'
-import type { JoinedLoad } from '../../../shared/task/load/joined-load.ts'
-import type { TaskOutline } from '../../../shared/task/stored/listed-task.ts'
+import type { JoinedLoad } from '../../../shared/task/lists/joined-load.ts'
+import type { TaskOutline } from '../../../shared/task/lists/listed-task.ts'
 import type { Text } from '../locales/use-text.ts'
 
 /** Returns a short description: `up to 220 req/s, 25 virtual users · 5m`. */

@@ -14,7 +14,7 @@ import {
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { LoadSpec, RequestSpec } from '../../../shared/task/task.ts'
 import type { Text } from '../locales/use-text.ts'
-import type { Contents, TaskOutline } from '../../../shared/task/stored/listed-task.ts'
+import type { Contents, TaskOutline } from '../../../shared/task/lists/listed-task.ts'
 
 /**
  * Returns a short description of a request: `POST /v1/orders`, `WebSocket /room/7`, `TCP 10.0.0.5:6379` or

@@ -3,7 +3,7 @@ import { useEnvironments } from '../stores/environments.ts'
 import { useHandOver } from '../stores/hand-over.ts'
 import { useNotices } from '../stores/notices.ts'
 import type { MovedTask, PossibleMove } from '../../../shared/contract/project.ts'
-import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
+import type { ListedTask } from '../../../shared/task/lists/listed-task.ts'
 
 /** Opens and closes the project folder, and moves stored tasks into it. */
 export function useProjectActions() {

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
 import type { MovedTask } from '../../../shared/contract/project.ts'
-import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
+import type { ListedTask } from '../../../shared/task/lists/listed-task.ts'
 
 export interface AskedMove {
   own: readonly ListedTask[]

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { reactive, ref, shallowRef } from 'vue'
-import type { ListedTask } from '../../../shared/task/stored/listed-task.ts'
+import type { ListedTask } from '../../../shared/task/lists/listed-task.ts'
 import type { Pasted } from './tasks.ts'
 
 /** The progress is shown only if opening takes longer than this. */

@@ -1,4 +1,4 @@
-import { listedTask } from '../../../shared/task/stored/listed-task.ts'
+import { listedTask } from '../../../shared/task/lists/listed-task.ts'
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import type { Input, Imported, ImportInput, TaskRow } from '../../../shared/contract/contract.ts'

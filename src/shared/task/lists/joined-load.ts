@@ -2,9 +2,9 @@ import { enabledSpec } from '../scenarios/enabled-spec.ts'
 import { workloadsIn } from '../scenarios/scenarios.ts'
 import type { TaskSpec } from '../task.ts'
 import { taskLoad } from '../workload/task-load.ts'
-import { peakRate, plannedUserCount, profileDuration, type LoadPlan } from './load.ts'
-import { parentLoad, sumOfProfiles } from './parent-load.ts'
-import { atPlannedStarts, groupsAtOnce } from './scenario-order.ts'
+import { peakRate, plannedUserCount, profileDuration, type LoadPlan } from '../load/load.ts'
+import { parentLoad, sumOfProfiles } from '../load/parent-load.ts'
+import { atPlannedStarts, groupsAtOnce } from '../load/scenario-order.ts'
 
 /** The load of all scenarios together. */
 export interface JoinedLoad {

@@ -1,5 +1,5 @@
 import { isForCurl } from '../commands/to-curl.ts'
-import { joinedLoad, type JoinedLoad } from '../load/joined-load.ts'
+import { joinedLoad, type JoinedLoad } from './joined-load.ts'
 import { hasScenarios, scenarioNames } from '../parts.ts'
 import { protocolOf } from '../protocol.ts'
 import { mainRequest } from '../steps/main-request.ts'
