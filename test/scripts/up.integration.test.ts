@@ -43,7 +43,9 @@ beforeAll(() => {
   )
   for (const empty of [
     'electron.vite.config.ts',
-    ...['topic', 'search', 'question', 'synonyms', 'words'].map((name) => `src/main/cli/input/manual-${name}.ts`),
+    ...['topic', 'search', 'index', 'question', 'synonyms', 'words'].map(
+      (name) => `src/main/cli/input/manual-${name}.ts`,
+    ),
     'resources/pm.d.ts',
     'deploy/stampede-redis.service',
     'deploy/stampede-worker.service',
