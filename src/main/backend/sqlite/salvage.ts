@@ -99,8 +99,9 @@ function readTable(from: DatabaseSync, { name, order, key }: Table, add: (row: R
   const gaps: Gaps = { keys: new Set(), hasUnknown: false }
   const take = (row: Row): void => {
     if (add(row)) return
-    if (key === undefined) gaps.hasUnknown = true
-    else gaps.keys.add(String(row[key.column]))
+    const value = key && row[key.column]
+    if (typeof value === 'string') gaps.keys.add(value)
+    else gaps.hasUnknown = true
   }
   // The changes of a state have no key but their rowid, which also gives their order.
   const all = `SELECT ${name === 'state_changes' ? 'rowid, ' : ''}* FROM ${name}`
@@ -109,10 +110,14 @@ function readTable(from: DatabaseSync, { name, order, key }: Table, add: (row: R
       readRows(from, `${all} ${where} ORDER BY ${order.map((column) => `${column} ${way}`).join(', ')}`, values, take),
     )
   if (readFromBothEnds('')) return gaps
-  const keys: string[] = []
-  if (key === undefined || !readRows(from, key.from, [], (row) => keys.push(String(Object.values(row)[0]))))
-    gaps.hasUnknown = true
+  const found: unknown[] = []
+  const hasEnded = key !== undefined && readRows(from, key.from, [], (row) => found.push(Object.values(row)[0]))
+  // The entries of a page that is cut off read as null, without an error.
+  const keys = found.filter((one) => typeof one === 'string')
+  if (!hasEnded || keys.length < found.length) gaps.hasUnknown = true
   for (const one of keys) if (!readFromBothEnds(`WHERE ${key!.column} = ?`, one)) gaps.keys.add(one)
+  // Something could not be read, even if no key has shown what.
+  gaps.hasUnknown ||= gaps.keys.size === 0
   return gaps
 }
 
