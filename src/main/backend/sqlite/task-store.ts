@@ -4,6 +4,7 @@ import { endedRun } from '../../../shared/results/views/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
 import { lightSpec } from '../../../shared/task/stored/large-texts.ts'
+import { partOfRunsNamed } from '../../../shared/task/steps/main-request.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
 import { transition } from '../../../shared/task/running/transition.ts'
@@ -188,13 +189,14 @@ class SqliteTaskStore implements LocalTaskStore {
     const read = (row: Row): Run => (isOutline ? outlineOf(row) : light(runOf(row)))
     return filteredRuns(
       // Each combination of filters has its own SQL statement, because SQLite uses an index only for simple conditions.
-      async ({ taskId, before = Number.MAX_SAFE_INTEGER, baseline, limit }) =>
+      async ({ taskId, taskName, before = Number.MAX_SAFE_INTEGER, baseline, limit }) =>
         this.#database.first(
           limit,
-          `SELECT id, run, run_sum${isOutline ? OUTLINE_OF_RUN : ''} FROM checked_runs WHERE ${taskId === undefined ? '' : 'task_id = ? AND '}started_at < ? ${baseline ? IS_BASELINE : ''} ORDER BY started_at DESC, id DESC`,
+          `SELECT id, run, run_sum${isOutline ? OUTLINE_OF_RUN : ''} FROM checked_runs WHERE ${taskId === undefined ? '' : 'task_id = ? AND '}started_at < ? ${baseline ? IS_BASELINE : ''} ${taskName === undefined ? '' : 'AND instr(run, ?)'} ORDER BY started_at DESC, id DESC`,
           (row) => this.#damaged.skipping(row['id'] as string, () => read(row)),
           ...(taskId === undefined ? [] : [taskId]),
           before,
+          ...(taskName === undefined ? [] : [JSON.stringify(partOfRunsNamed(taskName)).slice(1, -1)]),
         ),
       filter,
     )

@@ -65,6 +65,14 @@ describe('a SQLite file with tasks and runs', () => {
     await second.close()
   })
 
+  test.for(['a "quoted" \\ 名字', 'h:80/a', '/'])('finds the runs of the task %s', async (taskName) => {
+    const store = openSqliteTaskStore(path)
+    await store.openRun(openRunOf('wanted', 'task', { taskName }))
+    await store.openRun(openRunOf('other', 'task', { taskName: `${taskName}2` }))
+    expect((await store.runs({ taskName })).map(({ id }) => id)).toEqual(['wanted'])
+    await store.close()
+  })
+
   test('keeps no trace of the secrets that a task and its run held while it ran', async () => {
     const store = openSqliteTaskStore(path)
     const task = await store.create(specOf())
