@@ -114,11 +114,6 @@ export class AppError extends TranslatableError {
     this.problems = options.problems ?? []
   }
 
-  /** Whether it blames what the user has given. A command then ends with the exit code that says that nothing was sent. */
-  get isOfInput(): boolean {
-    return this.code === 'bad-input' || this.code === 'not-found' || this.code === 'conflict'
-  }
-
   /** Restores an error that another process sent. */
   static from(error: WireError): AppError {
     const hint = messageOfField(error, 'hint')
@@ -197,4 +192,9 @@ function isWireError(error: unknown): error is WireError {
   return (
     typeof error === 'object' && error !== null && !(error instanceof Error) && 'code' in error && 'message' in error
   )
+}
+
+/** Whether a code blames what the user has given. A command then ends with the exit code that says that nothing was sent. */
+export function blamesInput(code: AppErrorCode): code is 'bad-input' | 'not-found' | 'conflict' {
+  return code === 'bad-input' || code === 'not-found' || code === 'conflict'
 }

@@ -7,12 +7,6 @@ export function jsonOf(result: unknown): string {
   return write === undefined ? JSON.stringify(result) : write()
 }
 
-/** Registers a faster serializer for a result and returns the result. `write` must match `JSON.stringify`. */
-function withWriter<Result extends object>(result: Result, write: () => string): Result {
-  writers.set(result, write)
-  return result
-}
-
 /**
  * Builds a result whose field `name` is already JSON text from a store. The HTTP API sends that text as it is; it is
  * parsed only if the field is read. This saves most of the work for a page of a long run's points.
@@ -28,5 +22,6 @@ export function withWritten<Result extends object>(
     get: (): unknown => (value ??= JSON.parse(text) as unknown),
   })
   const others = Object.entries(rest).map(([key, other]) => `,${JSON.stringify(key)}:${JSON.stringify(other)}`)
-  return withWriter(result as Result, () => `{${JSON.stringify(name)}:${text}${others.join('')}}`)
+  writers.set(result, () => `{${JSON.stringify(name)}:${text}${others.join('')}}`)
+  return result as Result
 }

@@ -11,7 +11,7 @@ import type { StepLifecycle } from './step-lifecycle.ts'
 import type { LateResults } from './late-results.ts'
 import type { RemoteRun } from './remote-run.ts'
 import { RunStages, type LoadEnd, type Outcome, type RunStagesParts } from './run-stages.ts'
-import { AppError, errorReason } from '../../../shared/errors.ts'
+import { AppError, blamesInput, errorReason } from '../../../shared/errors.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { sentenceOf } from '../../../shared/capacity/level-result.ts'
 import type { TeardownResult } from '../../../shared/results/verdict/decide-ending.ts'
@@ -119,7 +119,7 @@ export class RunLifecycle {
 
   /** The error as a command reports it. Some codes promise that nothing was sent, which is not true after a setup. */
   reported(error: unknown): unknown {
-    if (!this.#hasSent || !(error instanceof AppError) || !error.isOfInput) return error
+    if (!this.#hasSent || !(error instanceof AppError) || !blamesInput(error.code)) return error
     const hint = messageOfField(error, 'hint')
     return new AppError('cannot-start', errorReason(error), { problems: error.problems, ...(hint && { hint }) })
   }

@@ -1,4 +1,4 @@
-import { chmodSync, closeSync, existsSync, openSync, rmSync } from 'node:fs'
+import { chmodSync, closeSync, existsSync, openSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { pathToFileURL } from 'node:url'
 import { LATEST_VERSION, migrate, versionOf } from './migrations.ts'
@@ -53,10 +53,6 @@ export function markAsComplete(copy: DatabaseSync): void {
 
 export function isComplete(copy: DatabaseSync): boolean {
   return copy.prepare('PRAGMA application_id').get()!['application_id'] === 1
-}
-
-export function removeSpareCopy(path: string): void {
-  for (const part of ['', '-journal']) rmSync(spareCopyOf(path) + part, { force: true })
 }
 
 /** Closes the database if `prepare` throws. */

@@ -64,7 +64,7 @@ export class SqliteDatabase {
   }
 
   all(sql: string, ...values: SQLInputValue[]): Row[] {
-    return this.guarded(() => this.#statement(sql).all(...values))
+    return this.#guarded(() => this.#statement(sql).all(...values))
   }
 
   /** Converts row by row, so that only one raw row is in memory at a time. */
@@ -74,7 +74,7 @@ export class SqliteDatabase {
 
   /** Like {@link map}, but leaves out null, and reads no further than it needs for `count` results. */
   first<T>(count: number, sql: string, read: (row: Row) => T | null, ...values: SQLInputValue[]): T[] {
-    return this.guarded(() =>
+    return this.#guarded(() =>
       this.#statement(sql)
         .iterate(...values)
         .map(read)
@@ -85,12 +85,12 @@ export class SqliteDatabase {
   }
 
   get(sql: string, ...values: SQLInputValue[]): Row | undefined {
-    return this.guarded(() => this.#statement(sql).get(...values))
+    return this.#guarded(() => this.#statement(sql).get(...values))
   }
 
   /** Returns the number of rows changed. */
   run(sql: string, ...values: SQLInputValue[]): number {
-    return this.guarded(() => Number(this.#statement(sql).run(...values).changes))
+    return this.#guarded(() => Number(this.#statement(sql).run(...values).changes))
   }
 
   /** Stores the checksum of a text, and returns the text. Call it in the transaction that writes the text. */
@@ -101,7 +101,7 @@ export class SqliteDatabase {
 
   /** Runs all statements of `step` or none, without writes of others in between. After a repair, it runs again. */
   transaction<T>(step: () => T): T {
-    return this.guarded(() => {
+    return this.#guarded(() => {
       this.#database.exec('BEGIN IMMEDIATE')
       try {
         const value = step()
@@ -117,11 +117,11 @@ export class SqliteDatabase {
 
   /** Like {@link transaction}, for deleting much that is not secret. Its pages are freed without being overwritten. */
   bulkTransaction<T>(step: () => T): T {
-    this.guarded(() => this.#database.exec('PRAGMA secure_delete = FAST'))
+    this.#guarded(() => this.#database.exec('PRAGMA secure_delete = FAST'))
     try {
       return this.transaction(step)
     } finally {
-      this.guarded(() => this.#database.exec('PRAGMA secure_delete = ON'))
+      this.#guarded(() => this.#database.exec('PRAGMA secure_delete = ON'))
     }
   }
 
@@ -131,7 +131,7 @@ export class SqliteDatabase {
   }
 
   /** Runs `step`, and once more after a repair if it meets damage. Turns errors of the store into AppErrors. */
-  guarded<T>(step: () => T): T {
+  #guarded<T>(step: () => T): T {
     if (this.#isInStatement) return step()
     this.#isInStatement = true
     try {
@@ -171,7 +171,7 @@ export class SqliteDatabase {
     if (this.#isInMemory) return
     const refusal = this.#refusal ?? refusalOf(this.path)
     if (refusal === null) return
-    const copy = this.guarded(() => workingCopyOf(this.#database))
+    const copy = this.#guarded(() => workingCopyOf(this.#database))
     this.close()
     ;[this.#database, this.#isInMemory, this.#refusal] = [copy, true, null]
     this.#notices.push(msg('store.sessionNotStored', { problem: errorReason(asAppError(refusal, this.path)) }))
@@ -204,7 +204,9 @@ export class SqliteDatabase {
 
   #prepareFile(): void {
     const { path } = this
-    const message = needsRepair(path) ? repair(path, this.#now()) : null
+    this.#isDamaged = needsRepair(path)
+    if (!this.#isDamaged) return
+    const message = repair(path, this.#now())
     if (message !== null) repairs.getOrInsert(path, []).push(message)
     this.#isDamaged = needsRepair(path)
   }

@@ -3,6 +3,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hashOf, RecentTexts } from '../large-texts.ts'
 import type { SqliteDatabase } from './database.ts'
 import { DamagedRecord } from './errors.ts'
+import { isWholeText } from './rows.ts'
 
 /** Stores each large text of a database's tasks and runs only once, and records which tasks and runs use it. */
 export class SqliteLargeTexts {
@@ -59,10 +60,10 @@ export class SqliteLargeTexts {
 
   #read(hash: string): string | null {
     const [text = null] = this.#database.map(
-      'SELECT text FROM large_texts WHERE hash = ?',
+      'SELECT * FROM large_texts WHERE hash = ?',
       (row) => {
-        if (typeof row['text'] !== 'string' || hashOf(row['text']) !== hash) throw new DamagedRecord()
-        return row['text']
+        if (!isWholeText(row)) throw new DamagedRecord()
+        return row['text'] as string
       },
       hash,
     )

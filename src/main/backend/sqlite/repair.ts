@@ -114,7 +114,10 @@ function rebuild(path: string, fresh: string): Text[] {
   return losses
 }
 
-/** Returns the version of the tables; null if that cannot be read. Throws if another process has the file open, or a newer release has written it. */
+/**
+ * Returns the version of the tables; null if that cannot be read. Throws if another process has the file open, or a newer
+ * release has written it.
+ */
 function lockAndRead(damaged: DatabaseSync): number | null {
   try {
     // With a writable schema, SQLite also reads a file that is shorter than its header says.

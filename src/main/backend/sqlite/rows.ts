@@ -5,6 +5,7 @@ import { isLive } from '../../../shared/task/running/transition.ts'
 import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { upgradeRun, type StoredRun } from '../../../shared/upgrade/run.ts'
 import { storedTask, upgradeSavedTask, type StoredTask } from '../../../shared/upgrade/task.ts'
+import { hashOf } from '../large-texts.ts'
 import { DamagedRecord } from './errors.ts'
 
 /** A row. The tables are STRICT, so columns have the declared types. */
@@ -14,6 +15,11 @@ export type Row = Record<string, unknown>
 export function isIntact(row: Row, column: string): boolean {
   const sum = row[`${column}_sum`]
   return typeof row[column] === 'string' && (sum == null || sum === crc32(row[column]))
+}
+
+/** Whether a row of `large_texts` is as it was written. Its key is its checksum. */
+export function isWholeText({ hash, text }: Row): boolean {
+  return typeof text === 'string' && hashOf(text) === hash
 }
 
 /** The text in a column. Throws DamagedRecord if it has changed since it was written. */

@@ -1,7 +1,6 @@
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite'
-import { hashOf } from '../large-texts.ts'
 import { isRefusedWrite } from './errors.ts'
-import { insertInto, isIntact, jsonOfColumn, unlessDamaged, type Row } from './rows.ts'
+import { insertInto, isIntact, isWholeText, jsonOfColumn, unlessDamaged, type Row } from './rows.ts'
 
 /** How the rows of a table are found. */
 interface Table {
@@ -88,7 +87,7 @@ export function salvage(from: DatabaseSync, to: DatabaseSync): Map<string, Gaps>
 }
 
 function hasWholeTexts(table: string, row: Row): boolean {
-  if (table === 'large_texts') return typeof row['text'] === 'string' && hashOf(row['text']) === row['hash']
+  if (table === 'large_texts') return isWholeText(row)
   // The records of synchronization have no checksum.
   const columns = table === 'settings' && String(row['key']).startsWith('sync/') ? ['value'] : JSON_COLUMNS
   return columns.every((column) => row[column] == null || unlessDamaged(() => jsonOfColumn(row, column)) !== null)

@@ -1,10 +1,9 @@
-import { existsSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import type { DatabaseSync, SQLInputValue } from 'node:sqlite'
 import { OF_COMMAND } from '../../../shared/task/running/command-task.ts'
-import { hashOf } from '../large-texts.ts'
-import { isComplete, markAsComplete, opened, removeSpareCopy, spareCopyOf } from './connection.ts'
+import { isComplete, markAsComplete, opened, spareCopyOf } from './connection.ts'
 import type { SqliteDatabase } from './database.ts'
-import { insertInto, isIntact, type Row } from './rows.ts'
+import { insertInto, isIntact, isWholeText, type Row } from './rows.ts'
 
 /** What a task has only while it runs. It can hold the tokens of a setup. */
 const AT_REST = { status: 'draft', run_id: null, wanted_rate: null, wanted_rates: null, executed: null, owner: null }
@@ -65,7 +64,7 @@ export class SpareCopy {
 
   #discard(): void {
     try {
-      removeSpareCopy(this.#store.path)
+      for (const part of ['', '-journal']) rmSync(spareCopyOf(this.#store.path) + part, { force: true })
     } catch {
       // The next edit tries again.
     }
@@ -98,7 +97,7 @@ export class SpareCopy {
       put(copy, 'large_text_owners', { owner: id, hash })
       if (copy.prepare('SELECT 1 FROM large_texts WHERE hash = ?').get(hash as string) !== undefined) continue
       const text = this.#store.get('SELECT * FROM large_texts WHERE hash = ?', hash as string)
-      if (text !== undefined && hashOf(text['text'] as string) === hash) put(copy, 'large_texts', text)
+      if (text !== undefined && isWholeText(text)) put(copy, 'large_texts', text)
     }
   }
 

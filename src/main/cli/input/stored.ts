@@ -9,7 +9,6 @@ import {
 import { fixedServers } from '../../../shared/task/preparation.ts'
 import type { Api } from '../../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'
-import { nullIf } from '../../../shared/null-if.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { parseSummary } from '../../../shared/result-files/summary-schema.ts'
@@ -341,21 +340,36 @@ export async function readBaseline(
     return null
   }
   if (wanted !== 'last') return ofVariant(ofEnvironment(await readRun(wanted, store), environment), variant)
-  const { same, newest } = await earlierRuns(store, { taskName, environment, variant }, own)
-  const last = same ?? newest
-  const baseline = last === undefined ? null : await readRun(last.id, store).catch(nullIf('not-found'))
-  // A run whose result has turned out to be damaged is no longer listed.
-  if (last !== undefined && baseline === null && (await store.run(last.id)) === null)
-    return readBaseline(wanted, taskName, api, environment, variant, prepared)
-  if (last !== undefined && same === undefined)
+  const last = await lastRun(store, { taskName, environment, variant }, own)
+  if (last?.isOfSameServers === false)
     process.stderr.write(
-      `There is no earlier run of "${taskName}" against ${differentServers(own, serversOfRun(last))}. The baseline is run ${shortId(last.id)}, against ${differentServers(serversOfRun(last), own)}.\n`,
+      `There is no earlier run of "${taskName}" against ${differentServers(own, serversOfRun(last.run))}. The baseline is run ${shortId(last.run.id)}, against ${differentServers(serversOfRun(last.run), own)}.\n`,
     )
-  if (last !== undefined) return baseline ?? readRun(last.id, store)
+  if (last !== null) return last.source
   process.stderr.write(
     `There is no earlier run of "${taskName}"${isOwnLoad(variant) ? '' : ` (${variantName(variant).text})`}${environment && ` ${placeText(environment)}`} to compare with.\n`,
   )
   return null
+}
+
+/**
+ * Reads the run that `--baseline last` means. One whose result turns out to be damaged is no longer listed, so the search
+ * is repeated. @param failed the run that could not be read before. If it is found again, its error is thrown.
+ */
+async function lastRun(
+  store: RunFinder & Pick<TaskStore, 'summary'>,
+  filter: RunFilter,
+  own: RunServers,
+  failed?: { id: string; error: unknown },
+): Promise<{ run: Run; source: RunSource; isOfSameServers: boolean } | null> {
+  const { same, newest } = await earlierRuns(store, filter, own)
+  const run = same ?? newest
+  if (run === undefined) return null
+  if (run.id === failed?.id) throw failed.error
+  return readRun(run.id, store).then(
+    (source) => ({ run, source, isOfSameServers: run === same }),
+    (error: unknown) => lastRun(store, filter, own, { id: run.id, error }),
+  )
 }
 
 /** The newest finished run, and the newest against the same servers. Reads few runs if that is among the first. */

@@ -1,4 +1,4 @@
-import { AppError } from '../../../shared/errors.ts'
+import { AppError, blamesInput } from '../../../shared/errors.ts'
 import type { Cause } from '../../../shared/results/ending.ts'
 import { type EndedRun } from '../../../shared/results/outcome.ts'
 
@@ -67,11 +67,9 @@ export function exitCodeOfSignal(signal: NodeJS.Signals | null): number {
 /** The exit code of an error. */
 export function exitCodeOfError(error: unknown): number {
   if (!(error instanceof AppError)) return EXIT.internal
-  switch (error.code) {
-    case 'bad-input':
-    case 'not-found':
-    case 'conflict':
-      return EXIT.badInput
+  const { code } = error
+  if (blamesInput(code)) return EXIT.badInput
+  switch (code) {
     case 'unauthorized':
     case 'target-not-allowed':
     case 'cannot-start':

@@ -3,14 +3,12 @@ import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import type { Input, Imported, ImportInput, TaskRow } from '../../../shared/contract/contract.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
-import type { Task, TaskStatus } from '../../../shared/task/task.ts'
+import { isLive } from '../../../shared/task/running/transition.ts'
 import { useBridge } from './bridge.ts'
 import { useEnvironments } from './environments.ts'
 import type { ProjectView } from '../../../shared/contract/project.ts'
 import { createReads } from './reads.ts'
 import { reloadOnce } from './reload-once.ts'
-
-const LIVE: ReadonlySet<TaskStatus> = new Set(['pending-run', 'running', 'pending-rate-change', 'pending-stop'])
 
 /** An imported task. The source `text` is kept if the user can still choose among its requests or servers. */
 /** The folder of a collection: its path in the desktop app, or its files in a browser. */
@@ -37,10 +35,6 @@ export interface Pasted extends Imported {
   beside?: readonly FileBeside[]
 }
 
-export function isLive(task: Pick<Task, 'status'>): boolean {
-  return LIVE.has(task.status)
-}
-
 /** All tasks with their last results, most recently used first. */
 export const useTasks = defineStore('tasks', () => {
   const bridge = useBridge()
@@ -49,8 +43,10 @@ export const useTasks = defineStore('tasks', () => {
   const reload = reloadOnce(load)
   /** A task that was pasted outside an editor. The next editor imports it. */
   const pasted = shallowRef<Pasted | null>(null)
-  const running = computed(() => rows.value.filter((row) => isLive(row.task)))
-  const resting = computed(() => rows.value.filter((row) => !isLive(row.task)).sort((a, b) => usedAt(b) - usedAt(a)))
+  const running = computed(() => rows.value.filter((row) => isLive(row.task.status)))
+  const resting = computed(() =>
+    rows.value.filter((row) => !isLive(row.task.status)).sort((a, b) => usedAt(b) - usedAt(a)),
+  )
 
   async function start(id: string, choice = useEnvironments().choice): Promise<string> {
     return (await bridge.invoke('task.start', { id, ...choice })).runId
