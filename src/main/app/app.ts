@@ -233,6 +233,9 @@ async function storeTask(
   return task.id
 }
 
+/** How soon an app or a console shows what its store has found, ms. */
+const STORE_NOTICES_MS = 1000
+
 /** Starts the watchers of tasks, runs and nodes, which emit the events. Returns the function that stops them. */
 function startFeeds(context: Context, api: Api): () => void {
   const { hub, board, backend, tasks, background, settings } = context
@@ -240,6 +243,9 @@ function startFeeds(context: Context, api: Api): () => void {
   const reportStoreNotices = (): void =>
     new Set([...backend.notices, ...tasks.notices(), ...local.notices()]).forEach((text) => board.notify('bad', text))
   reportStoreNotices()
+  // A screen can meet damage while no run is going.
+  const storeWatch =
+    context.options.stays === true ? setInterval(reportStoreNotices, STORE_NOTICES_MS).unref() : undefined
   let deletion: Promise<unknown> = Promise.resolve()
   const deleteOldRuns = ({ run }: RunView): void => {
     if (run.endedAt === null) return
@@ -260,6 +266,7 @@ function startFeeds(context: Context, api: Api): () => void {
     feedRuns(live, hub),
     feedCluster(cluster, api, hub, isAtRest),
     hub.on('run:changed', reportStoreNotices),
+    () => clearInterval(storeWatch),
     hub.on('run:changed', deleteOldRuns),
     watchSockets(context, api),
     ...(mode === 'redis' ? [feedTasks(tasks, cluster, hub, followedTasks), watchSharedWorkers(context)] : []),

@@ -1,6 +1,7 @@
 import { createServer, type ServerResponse } from 'node:http'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createApp } from '../../../src/main/app/app.ts'
 import type { RunView } from '../../../src/shared/results/run.ts'
@@ -143,4 +144,16 @@ test('a capacity search that is stopped during a setup ends as stopped, not as f
   await api['run.stopAll']({})
   response.end()
   await expect.poll(async () => (await api['capacity.list']({}))[0]?.status, WAIT).toBe('stopped')
+})
+
+test('an app names a damaged run that a list has met, without waiting for a run', async () => {
+  const { app, api, dataDir, url } = await openApp()
+  await runCli(['run', url, '-c', '1', '-n', '1', '--allow-saturated'], { dataDir })
+  const [{ id }] = await api['run.list']({})
+  const notices: string[] = []
+  app.on('notice', ({ sentence }) => notices.push(JSON.stringify(sentence)))
+  using database = new DatabaseSync(join(dataDir, 'stampede.db'), { timeout: 60_000 })
+  database.exec("UPDATE runs SET run = ' ' || substr(run, 2)")
+  expect(await api['run.list']({})).toEqual([])
+  await vi.waitFor(() => expect(notices).toEqual([expect.stringContaining(`Run ${id} is damaged`)]), WAIT)
 })
