@@ -1,17 +1,18 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { recordPath } from '../../../src/main/project/folder-record.ts'
 import { MIN_KEPT } from '../../../src/main/project/kept-list.ts'
-import { listedSpec } from '../../../src/main/project/read-file.ts'
+import * as readFile from '../../../src/main/project/read-file.ts'
 import { openFolder, openProject } from '../../support/project-folder.ts'
-
-vi.mock('../../../src/main/project/read-file.ts', { spy: true })
 
 const task = (name: string, request = ''): string =>
   `name: ${name}\nload: { rate: 1, duration: 1s }\nrequest: { url: 'http://127.0.0.1:9/'${request} }\n`
 
 test('a large folder is listed again without parsing the files that have not changed', async () => {
+  // Unlike `vi.mock`, this also reaches the modules that an earlier file of the process has loaded.
+  const listedSpec = vi.spyOn(readFile, 'listedSpec')
+  onTestFinished(() => listedSpec.mockRestore())
   const first = await openProject({
     ...Object.fromEntries(Array.from({ length: MIN_KEPT }, (_, i) => [`t${i}.yaml`, task(`t${i}`)])),
     'body.yaml': task('body', ', method: POST, bodyFile: body.txt'),
@@ -24,10 +25,10 @@ test('a large folder is listed again without parsing the files that have not cha
   await first.stop()
   expect(readFileSync(kept, 'latin1')).not.toContain('s3cret')
   async function reopen() {
-    vi.mocked(listedSpec).mockClear()
+    listedSpec.mockClear()
     const project = await openFolder(root, dataDir)
     const list = await project.list()
-    const parsed = vi.mocked(listedSpec).mock.calls.map(([, { path }]) => path)
+    const parsed = listedSpec.mock.calls.map(([, { path }]) => path)
     return { ...project, list, parsed: parsed.sort() }
   }
 
