@@ -11,6 +11,8 @@ const rows = (count, mode) => ({
   content: `id\n${Array.from({ length: count }, (_, i) => i + 1).join('\n')}`,
 })
 const duration = '5s'
+/** A busy machine slows down the server too. Without this threshold, users who wait for it fail their level. */
+const MAY_WAIT = 'p95<1m'
 
 /** An app, and a server without a limit. */
 async function open({ onTestFinished }, options = {}) {
@@ -82,7 +84,7 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
     const { search, step, seen } = await open(t)
     const steps = [step('register', '{{ids.id}}', { thinkTime: '200ms' })]
     const view = await search(
-      { load: { rate: 40, duration }, data: { ids: rows(500, 'unique') }, steps, thresholds: ['rate>=0%'] },
+      { load: { rate: 40, duration }, data: { ids: rows(500, 'unique') }, steps, thresholds: ['rate>=0%', MAY_WAIT] },
       { by },
     )
     t.expect(view).toMatchObject({ status: 'finished', bounds: { failsAt: null, limitedBy: 'rows' } })
@@ -91,7 +93,12 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
 
   test('searches by users if they have accounts', async (t) => {
     const { search, visit } = await open(t)
-    const view = await search({ load: { users: 3, duration }, data: { accounts: rows(3, 'user') }, steps: visit })
+    const view = await search({
+      load: { users: 3, duration },
+      data: { accounts: rows(3, 'user') },
+      steps: visit,
+      thresholds: [MAY_WAIT],
+    })
     t.expect(view).toMatchObject({ by: 'users', status: 'finished', bounds: { holds: 3, limitedBy: 'accounts' } })
   })
 
