@@ -1,3 +1,4 @@
+import { deflateSync, gzipSync } from 'node:zlib'
 import { encodeInteger } from '../../src/main/engine/transport/http2/hpack.ts'
 import {
   CANCEL,
@@ -213,11 +214,17 @@ export const GRPC_RESPONSES: GrpcResponseCase[] = [
     errorText: 'longer than 4 MiB',
   },
   {
-    name: 'a compressed message',
+    name: 'a compressed message that is invalid',
     script: content(message('good', { flag: 1 })),
     expected: 'protocol',
     errorText: 'compressed',
   },
+  ...[gzipSync, deflateSync].map((compress) => ({
+    name: `a message from ${compress === gzipSync ? 'gzip' : 'deflate'}`,
+    script: content(message(compress('good').toString('latin1'), { flag: 1 })),
+    expected: 200,
+    body: 'good',
+  })),
   {
     name: 'an invalid flag',
     script: content(message('good', { flag: 7 })),

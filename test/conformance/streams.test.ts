@@ -1,9 +1,10 @@
 import http from 'node:http'
 import http2 from 'node:http2'
 import type { Readable, Writable } from 'node:stream'
+import zlib from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { closing, portOf } from '../support/closing.ts'
-import { LaneDriver } from './lane-driver.ts'
+import { LaneDriver, until } from './lane-driver.ts'
 
 /** Reads streamed responses of Node's servers over HTTP/1.1 and HTTP/2. */
 
@@ -176,5 +177,48 @@ describe.each(LANES)('stream over %s', (name) => {
     const driver = drive(name, server.url, 'chunks')
     expect(await driver.send()).toMatchObject({ result: 200, body: 'abcd' })
     expect(driver.pieces).toHaveLength(2)
+  })
+})
+
+const PACKERS = {
+  gzip: zlib.createGzip,
+  deflate: zlib.createDeflate,
+  br: zlib.createBrotliCompress,
+  zstd: zlib.createZstdCompress,
+}
+
+describe.each(LANES)('a compressed stream over %s', (name) => {
+  const encoded = (coding: string) => ({ headers: { 'content-type': 'text/event-stream', 'content-encoding': coding } })
+
+  it.each([...Object.entries(PACKERS), ['deflate', zlib.createDeflateRaw] as const])(
+    'with %s gives each event before the next one is written',
+    async (coding, create) => {
+      const packer = closing(create())
+      const { url } = await streaming(name, (to) => packer.pipe(to), encoded(coding))
+      const driver = drive(name, url, 'sse', 'contains "[DONE]"')
+      const outcome = driver.send()
+      for (const [i, data] of ['one', 'x'.repeat(200_000), '[DONE]'].entries()) {
+        packer.write(`data: ${data}\n\n`)
+        packer.flush()
+        await until(() => driver.pieces.length === i + 1)
+      }
+      expect(await outcome).toMatchObject({ result: 200 })
+    },
+  )
+
+  const [one, two] = ['data: 1\n\n', 'data: 2\n\n']
+  it.each<[string, Buffer[], object]>([
+    ['gzip, br', [zlib.brotliCompressSync(zlib.gzipSync(one + two))], { result: 200 }],
+    ['gzip', [zlib.gzipSync(one), zlib.gzipSync(two)], { result: 200 }],
+    ['zstd', [Buffer.concat([zlib.zstdCompressSync(one), zlib.zstdCompressSync(two)])], { result: 200 }],
+    ['deflate', [...zlib.deflateSync(one + two)].map((byte) => Buffer.of(byte)), { result: 200 }],
+    ['utf-8', [Buffer.from(one + two)], { result: 200 }],
+    ['gzip', [Buffer.from(one + two)], { result: 'protocol', message: expect.stringContaining('is not gzip') }],
+    ['compress', [Buffer.of(31, 157)], { result: 'protocol', message: expect.stringContaining('Encoding compress,') }],
+    ['zstd', [zlib.zstdCompressSync(Buffer.alloc(2 ** 24, 32))], { message: expect.stringContaining('1000 times') }],
+  ])('with %s is decoded or fails, each time (%#)', async (coding, parts, outcome) => {
+    const write = (to: Writable): void => void (parts.forEach((part) => to.write(part)), to.end())
+    const driver = drive(name, (await streaming(name, write, encoded(coding))).url, 'sse', 'events 2')
+    expect([await driver.send(), await driver.send()]).toMatchObject([outcome, outcome])
   })
 })

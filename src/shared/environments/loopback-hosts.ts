@@ -1,5 +1,5 @@
 import { isIpAddress, isLoopbackAddress, proxyTo, type Resolve } from '../task/request/allowed-hosts.ts'
-import { endpointOf, withoutBrackets } from '../task/request/url-host.ts'
+import { serverOf, withoutBrackets } from '../task/request/url-host.ts'
 import { routeTo } from '../task/running/route.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
@@ -58,8 +58,8 @@ function connectedHosts(written: string, { transport }: TaskSpec): string[] {
   const known = knownUrl(written)
   const url = known === null ? null : URL.parse(urlOrigin(known))
   if (url === null) return []
-  const { host, port } = endpointOf(url)
-  const proxy = proxyTo(transport, host, port)
+  const { secure, host, port } = serverOf(url)
+  const proxy = proxyTo(transport, { secure, host, port })
   if (proxy !== null) return [withoutBrackets(new URL(proxy).hostname)]
   const route = routeTo(transport, host, port)
   // Only in web addresses are spellings such as 127.1 normalized.

@@ -31,11 +31,13 @@ export function unusedCertificates(spec: TaskSpec, before: TaskSpec): Problem[] 
   return [problem('transport.certificates', text, msg('start.certificateHost'))]
 }
 
-function findsFurtherServers(spec: TaskSpec): boolean {
+/** Whether a run may reach servers that its task does not name. */
+export function findsFurtherServers(spec: TaskSpec): boolean {
   return hasCode(spec) || findsServers(spec) || loadsFiles(spec) || spec.transport.follow
 }
 
-function urlsOf(task: TaskSpec): string[] {
+/** The URLs that a task names. Those of a script are only known while it runs. */
+export function urlsOf(task: TaskSpec): string[] {
   return workloadsIn(task).flatMap(({ spec }) => [
     ...(spec.script === undefined ? (spec.steps ?? [spec]).map(({ request }) => request.url) : []),
     ...(spec.auth?.type === 'oauth2' ? [spec.auth.tokenUrl] : []),

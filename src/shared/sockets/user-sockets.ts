@@ -3,7 +3,7 @@ import { scriptUrls } from '../environments/script-servers.ts'
 import { urlOrigin } from '../environments/servers.ts'
 import { isSecureUrl, protocolOf } from '../task/protocol.ts'
 import { proxyTo } from '../task/request/allowed-hosts.ts'
-import { endpointOf, urlHost } from '../task/request/url-host.ts'
+import { endpointOf, serverOf } from '../task/request/url-host.ts'
 import { connectionScopeOf, MAX_AT_ONCE, STREAMS_PER_CONNECTION } from '../task/running/connection-scope.ts'
 import { withScopeOfRequest } from '../task/running/connection-scope.ts'
 import { routeTo, type Route } from '../task/running/route.ts'
@@ -70,10 +70,15 @@ function serversOf(spec: Workload, { named }: Assumed): Map<string, StepSpec[]> 
   return new Map([...withoutSteps(named ? reachedByCode(spec) : []), ...ofSteps])
 }
 
-function usesHttp2(origin: string, { transport: { protocol, proxy } }: Workload, { http1 }: Assumed): boolean {
+function usesHttp2(origin: string, { transport }: Workload, { http1 }: Assumed): boolean {
+  const [{ protocol }, url] = [transport, URL.parse(origin)]
   if (protocolOf(origin) !== 'http') return protocolOf(origin) === 'grpc'
   if (protocol !== 'auto') return protocol === 'http2'
-  return !http1 && proxy === undefined && (origin === '' || isSecureUrl(origin))
+  return (
+    !http1 &&
+    (url === null ? (transport.proxy ?? null) : proxyTo(transport, serverOf(url))) === null &&
+    (origin === '' || isSecureUrl(origin))
+  )
 }
 
 function holderOf(origin: string, spec: Workload): UserSockets['heldFor'] {
@@ -100,7 +105,7 @@ function requestsAtOnce({ flow }: Workload, steps: readonly StepSpec[]): number 
 function routeOf(origin: string, { transport }: Workload): Route | null {
   const url = URL.parse(origin)
   if (url === null) return null
-  const [host, port] = [urlHost(url), Number(url.port) || (isSecureUrl(origin) ? 443 : 80)]
-  const proxy = URL.parse(proxyTo(transport, host, port) ?? '')
-  return proxy === null ? routeTo(transport, host, port) : { ...endpointOf(proxy), addresses: null }
+  const server = serverOf(url)
+  const proxy = URL.parse(proxyTo(transport, server) ?? '')
+  return proxy === null ? routeTo(transport, server.host, server.port) : { ...endpointOf(proxy), addresses: null }
 }

@@ -169,6 +169,8 @@ export interface Exchange {
   encodedBytes?: number | null
   /** The bytes of `body` before it was converted to UTF-8, if it was. */
   unconverted?: Buffer | null
+  /** The body may end anywhere, because a stream is read only as far as it is needed. */
+  isStream?: boolean
   /** Set by `ContentDecoder` if `body` is not the whole content. */
   unread?: Unread | null
   bytesReceived: number

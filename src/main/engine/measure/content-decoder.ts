@@ -3,6 +3,7 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import { isUtf8 } from 'node:buffer'
 import zlib from 'node:zlib'
 import { utf8Converter } from '../../content/decode-text.ts'
+import { codingsOf, encodingIn, hasZlibHead } from '../transport/common/content-codings.ts'
 import type { Exchange } from './checks.ts'
 
 interface Coding {
@@ -30,11 +31,8 @@ const BROTLI: Coding = {
 }
 const ZSTD: Coding = { decode: zlib.zstdDecompressSync, end: ZSTD_e_end, flush: ZSTD_e_flush }
 
-const FIELD = /\ncontent-encoding:([^\r\n]*)/gi
 const HAS_FIELD = /\ncontent-encoding:/i
 const TYPE = /\ncontent-type:[ \t]*([^\r\n]*)/i
-/** More codings than this are treated as an attack, as curl does. */
-const MAX_CODINGS = 5
 /** A single zlib call may produce this many times `maxBytes`. The result is then cut to `maxBytes`. */
 const MAX_OUTPUT_FACTOR = 4
 
@@ -80,7 +78,7 @@ export class ContentDecoder {
     let isCut = body !== null && body.length >= this.#maxBytes
     exchange.unread = isCut ? { afterBytes: this.#maxBytes } : null
     if (body === null || body.length === 0 || !HAS_FIELD.test(head)) return null
-    const codings = codingsOf(head)
+    const codings = codingsOf(encodingIn(head))
     // Some servers name a character set as the coding of plain text.
     if (codings === null && !isUtf8(body)) exchange.unread ??= 'encoded'
     if (codings === null || codings.length === 0) return null
@@ -88,7 +86,7 @@ export class ContentDecoder {
     for (const name of codings) {
       try {
         const coding = codingOf(name, content)
-        const whole = this.#decoded(coding, content, isCut ? coding.flush : coding.end)
+        const whole = this.#decoded(coding, content, isCut || exchange.isStream ? coding.flush : coding.end)
         isCut ||= whole === null || whole.length > this.#maxBytes
         content = (whole ?? this.#beginning(coding, content)).subarray(0, this.#maxBytes)
       } catch (error) {
@@ -143,30 +141,14 @@ function gunzip(bytes: Buffer, options: zlib.ZlibOptions): Buffer {
   return zlib.gunzipSync(bytes, { ...options, chunkSize })
 }
 
-const KNOWN = new Set(['gzip', 'x-gzip', 'deflate', 'br', 'zstd'])
-
-/** The codings of a body, in the order in which to undo them. Null if that is not possible; the body then stays as it is. */
-function codingsOf(head: string): string[] | null {
-  const codings: string[] = []
-  for (let field = FIELD.exec(head); field !== null; field = FIELD.exec(head)) {
-    for (const item of field[1]!.split(',')) {
-      const name = item.trim().toLowerCase()
-      if (name !== '' && name !== 'identity') codings.push(name)
-    }
-  }
-  return codings.length <= MAX_CODINGS && codings.every((name) => KNOWN.has(name)) ? codings.reverse() : null
-}
-
 function codingOf(name: string, bytes: Buffer): Coding {
   switch (name) {
     case 'br':
       return BROTLI
     case 'zstd':
       return ZSTD
-    // By the standard "deflate" means zlib, but some servers send raw deflate; the first bytes show which (RFC 1950
-    // §2.2).
     case 'deflate':
-      return (bytes[0]! & 0x0f) === 8 && bytes.readUInt16BE(0) % 31 === 0 ? ZLIB : RAW_DEFLATE
+      return hasZlibHead(bytes) ? ZLIB : RAW_DEFLATE
     default:
       return GZIP
   }

@@ -118,6 +118,7 @@ export class Recorder implements LaneSink {
     this.#sampler = new ErrorSampler(this.scrub)
     this.#decoder = new ContentDecoder(options.checks.maxBodyBytes)
     const { steps, names, warmupMs, streams = false } = options
+    this.#exchange.isStream = streams
     const newTally = (): LiveTally =>
       new LiveTally(steps?.reduce((sum, count) => sum + count, 0) ?? options.checks.count, {
         streams,

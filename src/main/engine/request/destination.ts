@@ -29,7 +29,7 @@ export function connectionOf(
     tls: secure ? withHostCertificate(tlsOf(spec, host), certificates, host, port) : null,
     trust: trustOf(transport),
     ...(certificates && { certificates }),
-    proxy: proxyTo(transport, host, port),
+    proxy: proxyTo(transport, { secure, host, port }),
     ...(noProxy === undefined || proxy === undefined ? {} : { proxies: { proxy, noProxy } }),
     ...routesOf(transport),
   }

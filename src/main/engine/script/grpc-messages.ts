@@ -1,4 +1,4 @@
-import { gunzipSync } from 'node:zlib'
+import { decompressed } from '../../proto/grpc-compression.ts'
 import { PREFIX_BYTES } from '../../proto/grpc-prefix.ts'
 import { INTERNAL, RESOURCE_EXHAUSTED } from './grpc-status.ts'
 
@@ -50,16 +50,11 @@ export class MessageReader {
   }
 
   #contentOf(flag: number, bytes: Buffer): Buffer {
-    if (flag === 0) return bytes
-    try {
-      return gunzipSync(bytes, { maxOutputLength: this.#maxBytes })
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') {
-        const problem = `grpc: received message after decompression larger than max ${this.#maxBytes}`
-        throw new ReadFailure(RESOURCE_EXHAUSTED, problem)
-      }
-      throw new ReadFailure(INTERNAL, 'grpc: failed to decompress the received message')
-    }
+    const content = flag === 0 ? bytes : decompressed(bytes, this.#maxBytes)
+    if (content === 'invalid') throw new ReadFailure(INTERNAL, 'grpc: failed to decompress the received message')
+    if (content !== 'too-large') return content
+    const problem = `grpc: received message after decompression larger than max ${this.#maxBytes}`
+    throw new ReadFailure(RESOURCE_EXHAUSTED, problem)
   }
 
   #checkSize(length: number): void {

@@ -4,6 +4,8 @@ import type { TLSSocket } from 'node:tls'
 import { OWN_PAUSE_MS } from '../../../shared/cluster/timings.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
+import { proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
+import { hostPart, serverOf } from '../../../shared/task/request/url-host.ts'
 import type { CompiledRequest } from './common/compiled-request.ts'
 import { LaneFailure } from './common/failure.ts'
 import type { LaneChoice, LaneName } from './common/lane-choice.ts'
@@ -25,7 +27,7 @@ export function chooseLane(spec: Workload, protocolName: ProbedProtocol | null =
   if (protocol !== 'http') return choice(protocol, msg('lane.scheme', { schemes: PROTOCOL_NAMES[protocol] }))
   if (transport.protocol === 'http2') return choice('http2', msg('lane.http2Wanted'))
   if (transport.protocol === 'http1') return choice('http1', msg('lane.http1Wanted'))
-  if (transport.proxy !== undefined) return choice('http1', msg('lane.proxy'))
+  if (isProxied(spec)) return choice('http1', msg('lane.proxy'))
   if (transport.follow) return choice('http1', msg('lane.http1Redirects'))
   if (protocolName === null) return choice('http1', msg('lane.plain'))
   if ('failure' in protocolName) return choice('http1', msg('lane.http1Unknown', { reason: protocolName.failure }))
@@ -39,8 +41,13 @@ function choice(lane: LaneName, reason: Text): LaneChoice {
 
 /** True when the server decides which lane is used. This requires ALPN, hence TLS. */
 export function needsProbe(spec: Workload): boolean {
-  const { protocol, follow, proxy } = spec.transport
-  return protocol === 'auto' && !follow && proxy === undefined && /^https:/i.test(spec.request.url)
+  const { protocol, follow } = spec.transport
+  return protocol === 'auto' && !follow && /^https:/i.test(spec.request.url) && !isProxied(spec)
+}
+
+function isProxied({ transport, request }: Workload): boolean {
+  const url = URL.parse(hostPart(request.url))
+  return url === null ? transport.proxy !== undefined : proxyTo(transport, serverOf(url)) !== null
 }
 
 /** Timeout of the probe. An unresponsive target must not delay the start; the run's results will show the problem. */

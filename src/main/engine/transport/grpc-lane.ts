@@ -1,6 +1,7 @@
 import { msg } from '../../../shared/messages/en/lanes.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { GRPC_STATUSES, grpcStatusText } from '../../../shared/task/protocol.ts'
+import { decompressed } from '../../proto/grpc-compression.ts'
 import { PREFIX_BYTES } from '../../proto/grpc-prefix.ts'
 import type { CompiledRequest, GrpcCall, StreamPlan } from './common/compiled-request.ts'
 import { LaneFailure, timeoutsOf, type Failure } from './common/failure.ts'
@@ -178,8 +179,7 @@ class GrpcReader implements ResponseReader {
   private begin(now: number): void {
     const flag = this.prefix[0]!
     this.left = this.prefix.readUInt32BE(1)
-    if (flag === 1) return this.refuse(msg('grpcFailure.compressed'))
-    if (flag !== 0) return this.refuse(msg('grpcFailure.notMessages'))
+    if (flag > 1) return this.refuse(msg('grpcFailure.notMessages'))
     if (this.left > MAX_MESSAGE_BYTES) return this.refuse(msg('grpcFailure.tooLong'))
     if (++this.result.messages > 1 && !this.call.streams) return this.refuse(msg('grpcFailure.several'))
     this.result.bytes += this.left
@@ -188,16 +188,26 @@ class GrpcReader implements ResponseReader {
 
   private readContent(bytes: Uint8Array, start: number, end: number, now: number): number {
     const next = Math.min(end, start + this.left)
-    if (this.isWanted && !this.isSatisfied) this.parts.push(Buffer.from(bytes.subarray(start, next)))
+    if (this.isRead) this.parts.push(Buffer.from(bytes.subarray(start, next)))
     this.left -= next - start
     if (this.left === 0) this.complete(now)
     return next
   }
 
+  /** A compressed message is read even if no check needs it, so that an unusable one always fails. */
+  private get isRead(): boolean {
+    return (this.isWanted || this.prefix[0] === 1) && !this.isSatisfied
+  }
+
+  private keep(message: Buffer): void {
+    const content = this.prefix[0] === 0 ? message : decompressed(message, MAX_MESSAGE_BYTES)
+    if (typeof content !== 'string') this.last = content
+    else this.refuse(msg(content === 'invalid' ? 'grpcFailure.compressed' : 'grpcFailure.tooLong'))
+  }
+
   private complete(now: number): void {
-    const isRead = this.isWanted && !this.isSatisfied
     this.prefixLength = 0
-    if (isRead) this.last = this.parts.length === 1 ? this.parts[0]! : Buffer.concat(this.parts)
+    if (this.isRead) this.keep(this.parts.length === 1 ? this.parts[0]! : Buffer.concat(this.parts))
     // A new array would live until the next message, and end up as garbage in the old generation.
     this.parts.length = 0
     const first = this.firstAt === 0

@@ -193,7 +193,7 @@ async function attempt(
       },
     ),
     new ContentDecoder(options.maxBodyBytes),
-    checks.readsBody,
+    { readsBody: checks.readsBody, isStream: request.stream !== undefined },
   )
   const judged = exchange === null ? [] : judgeChecks(checksOf(spec), exchange, checks.filled(FIRST))
   return {
@@ -223,10 +223,14 @@ function optionsOf(
 }
 
 /** @param readsBody a check needs the body, so a body that cannot be decoded is a failure. */
-function reportOf(outcome: SingleOutcome, decoder: ContentDecoder, readsBody: boolean): Report {
+function reportOf(
+  outcome: SingleOutcome,
+  decoder: ContentDecoder,
+  { readsBody, isStream }: Record<'readsBody' | 'isStream', boolean>,
+): Report {
   if (!outcome.ok) return { exchange: null, error: outcome.error, firstByteMs: null, totalMs: outcome.totalMs }
   const { firstByteMs, totalMs, chunks: _chunks, ...response } = outcome.response
-  const exchange = { ...response, responseTimeMs: totalMs }
+  const exchange = { ...response, responseTimeMs: totalMs, isStream }
   const wrong = decoder.decode(exchange)
   return {
     exchange,

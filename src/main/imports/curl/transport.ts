@@ -1,7 +1,7 @@
 import { proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import { formatConnectTo, formatResolve, parseConnectTo, parseResolve } from '../../../shared/task/running/route.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
-import { endpointOf } from '../../../shared/task/request/url-host.ts'
+import { serverOf } from '../../../shared/task/request/url-host.ts'
 import { percentEncoded } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { CurlFlag } from './flags.ts'
@@ -50,8 +50,8 @@ export function withProxyUser(transport: Partial<TransportSpec>, user: string): 
 export function chooseRoute(transport: Partial<TransportSpec>, urls: readonly string[], notes: ImportNotes): void {
   if (transport.proxy === undefined) return
   const hasRules = transport.resolve !== undefined || transport.connectTo !== undefined
-  const endpoints = urls.flatMap((url) => URL.parse(url) ?? []).map(endpointOf)
-  if (hasRules && endpoints.every(({ host, port }) => proxyTo(transport, host, port) === null)) {
+  const servers = urls.flatMap((url) => URL.parse(url) ?? []).map(serverOf)
+  if (hasRules && servers.every((server) => proxyTo(transport, server) === null)) {
     notes.skip('--proxy', 'not-proxied')
     delete transport.proxy
     return

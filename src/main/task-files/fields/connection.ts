@@ -1,8 +1,8 @@
 import { AppError, problem, type Problem } from '../../../shared/errors.ts'
-import { isExempt } from '../../../shared/task/request/allowed-hosts.ts'
+import { proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { isRecord } from '../../../shared/records.ts'
-import { endpointOf } from '../../../shared/task/request/url-host.ts'
+import { hostPart, serverOf } from '../../../shared/task/request/url-host.ts'
 import { certificatesOf } from './credentials.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
@@ -10,7 +10,9 @@ import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { RawTask } from '../sources/task-source.ts'
 import { transportOfFlags } from '../../../shared/task/commands/connection-flags.ts'
 import { exampleOf, runServerOf, withServer } from '../../../shared/task/request/run-server.ts'
-import type { Workload } from '../../../shared/task/workload.ts'
+import { findsFurtherServers, urlsOf } from '../../../shared/environments/unused-certificates.ts'
+import { isSecureUrl } from '../../../shared/task/protocol.ts'
+import { hasScript } from '../../../shared/task/steps/steps.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 
 /** Flags override the connection settings of the task file. Returns the fields that they have set. */
@@ -39,12 +41,18 @@ interface Found {
   proxy: string
 }
 
-/** Applies `--proxy env`. The choice of the proxy depends on the servers of the task. Throws AppError `bad-input`. */
+/** Applies `--proxy env`. A task has one proxy, which is chosen by its servers. Throws AppError `bad-input`. */
 export function withProxy(spec: TaskSpec, flags: RunFlags | undefined): TaskSpec {
-  const found = flags?.proxy === 'env' && spec.transport.proxy === undefined ? proxiesFor(spec, process.env) : []
+  if (flags?.proxy !== 'env' || spec.transport.proxy !== undefined) return spec
+  const { env } = process
+  const workloads = workloadsIn(spec).map((one) => one.spec)
+  const [plain, secure] = [proxyIn(env, false), proxyIn(env, true)]
+  const all = [plain ?? [], secure ?? []].flat()
+  const named = workloads.some(hasScript) ? all : proxiesFor(spec, env)
+  const found = named.length === 0 && workloads.some(findsFurtherServers) ? all.slice(0, 1) : named
   const [first] = found
   if (first === undefined) return spec
-  const noProxy = exemptIn(process.env)
+  const noProxy = [...exemptIn(env), ...(plain ? [] : ['http://*']), ...(secure ? [] : ['https://*'])]
   const settings = { proxy: first.proxy, ...(noProxy.length === 0 ? {} : { noProxy }) }
   const parsed = parseTaskSpec({ ...spec, transport: { ...spec.transport, ...settings } })
   const problems: Problem[] = parsed.ok ? [] : parsed.problems.map((one) => ({ ...one, path: '--proxy' }))
@@ -65,29 +73,20 @@ export function unusedProxy(spec: TaskSpec, env: NodeJS.ProcessEnv): Problem[] {
   return first === undefined ? [] : [problem(first.name, msg('start.proxyUnused'), msg('start.useProxy'))]
 }
 
-export function hasProxyVariable(env: NodeJS.ProcessEnv): boolean {
-  return ['http_proxy', 'https_proxy', 'all_proxy'].some((name) => variable(env, name) !== null)
-}
-
 /** Returns the proxies that the environment sets for the task's URLs, leaving out hosts in NO_PROXY. */
 function proxiesFor(task: TaskSpec, env: NodeJS.ProcessEnv): Found[] {
-  return workloadsIn(task).flatMap(({ spec }) => proxiesOfWorkload(spec, env))
+  const noProxy = exemptIn(env)
+  return urlsOf(task).flatMap((url) => {
+    const ofRun = runServerOf(url)
+    const target = URL.parse(hostPart(ofRun === null ? url : withServer(url, exampleOf(ofRun).server)))
+    const found = target && proxyIn(env, isSecureUrl(url))
+    return found && proxyTo({ proxy: found.proxy, noProxy }, serverOf(target)) !== null ? [found] : []
+  })
 }
 
-function proxiesOfWorkload(spec: Workload, env: NodeJS.ProcessEnv): Found[] {
-  const { request, steps, script } = spec
-  // The targets of a script are only known while it runs.
-  if (script !== undefined) return []
-  const exempt = exemptIn(env)
-  return (steps?.map((step) => step.request) ?? [request]).flatMap(({ url }) => {
-    const server = runServerOf(url)
-    const target = new URL(server === null ? url : withServer(url, exampleOf(server).server))
-    if (!/^https?:$/.test(target.protocol)) return []
-    const scheme = target.protocol.slice(0, -1)
-    const found = variable(env, `${scheme}_proxy`) ?? variable(env, 'all_proxy')
-    const { host, port } = endpointOf(target)
-    return found === null || isExempt(exempt, host, port) ? [] : [found]
-  })
+/** With every protocol, TLS decides which variable applies. */
+function proxyIn(env: NodeJS.ProcessEnv, secure: boolean): Found | null {
+  return variable(env, secure ? 'https_proxy' : 'http_proxy') ?? variable(env, 'all_proxy')
 }
 
 function exemptIn(env: NodeJS.ProcessEnv): string[] {

@@ -7,14 +7,13 @@ import { msg as projectMsg } from '../../../shared/messages/en/project.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
-import { protocolOf } from '../../../shared/task/protocol.ts'
 import { defaultTerms } from '../../../shared/task/running/search-plan.ts'
 import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { parsePairs } from '../sources/task-source.ts'
 import { unusedData } from '../sources/unused-values.ts'
-import { hasProxyVariable, unusedProxy } from './connection.ts'
+import { unusedProxy } from './connection.ts'
 import { meansLogin } from './credentials.ts'
 import { requestUrls } from '../../../shared/environments/task-urls.ts'
 import { hostAndPort } from '../../../shared/environments/servers.ts'
@@ -36,7 +35,7 @@ type Found = (Problem | false)[]
  * would be sent than were meant.
  */
 export function flagWarnings(spec: TaskSpec, flags: RunFlags, origin: Origin): Problem[] {
-  refuse(misunderstood(spec, flags, origin.written))
+  refuse(misunderstood(flags, origin.written))
   return [
     ...ofVariables(origin, flags),
     Object.keys(origin.written.data ?? {}).length === 0 && ifGiven(flags, ['csvMode'], msg('flags.noData')),
@@ -52,9 +51,8 @@ function refuse(found: Found): void {
   if (problems.length > 0) throw new AppError('bad-input', projectMsg('environment.taskHasProblems'), { problems })
 }
 
-function misunderstood(spec: TaskSpec, flags: RunFlags, written: TaskSpec): Found {
+function misunderstood(flags: RunFlags, written: TaskSpec): Found {
   const { data = '' } = flags
-  const isScript = spec.script !== undefined
   return [
     flags.scenario !== undefined &&
       written.script === undefined &&
@@ -64,11 +62,6 @@ function misunderstood(spec: TaskSpec, flags: RunFlags, written: TaskSpec): Foun
       existsSync(data.slice(1)) &&
       problem('--data', msg('start.dataIsText', { data }), msg('start.useDataFile', { file: data.slice(1) })),
     ofNumberAsUser(written, flags),
-    flags.proxy === 'env' &&
-      (isScript || protocolOf(spec.request.url) !== 'http') &&
-      hasProxyVariable(process.env) &&
-      spec.transport.proxy === undefined &&
-      problem('--proxy', isScript ? msg('flags.scriptProxy') : msg('start.proxyOnlyHttp'), msg('start.nameProxy')),
   ]
 }
 

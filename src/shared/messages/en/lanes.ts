@@ -8,7 +8,7 @@ import { common } from './common.ts'
 export const lanes = {
   'grpcFailure.statusInvalid': 'bad grpc-status',
   'grpcFailure.statusMissing': 'response without grpc-status',
-  'grpcFailure.compressed': 'compressed message, although no compression was negotiated',
+  'grpcFailure.compressed': 'compressed message that is neither gzip nor deflate',
   'grpcFailure.notMessages': 'the body is not a sequence of gRPC messages',
   'grpcFailure.tooLong': 'message longer than 4 MiB',
   'grpcFailure.several': 'more than one message in a single response',
@@ -149,6 +149,8 @@ export const lanes = {
   'streamFailure.endless': '{problem}. If the stream is endless, add hold: end or hold: 30s',
   'streamFailure.endedWhileHeld': 'the server ended the stream',
   'streamFailure.ended': 'the stream ended before the expected data arrived',
+  'streamFailure.unknownCoding': 'the stream has the Content-Encoding {encoding}, which is not supported',
+  'streamFailure.bomb': 'the stream grows to more than {factor} times its size when its Content-Encoding is undone',
   'tcpFailure.noMatch': 'no match in the first 16 KiB of the response; use "until" for longer ones',
   'tcpFailure.unexpected': 'the response is not the expected one',
   'failure.cancelled': 'cancelled',

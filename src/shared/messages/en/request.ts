@@ -102,7 +102,6 @@ export const request = {
   'protocol.useChecks': 'Use checks. If the response is a stream, add stream: sse or stream: chunks.',
   'stream.expectUnsupported': 'stream: {stream} does not support the expectation {expectation}.',
   'stream.redirects': 'A stream does not follow redirects.',
-  'stream.compression': 'A stream cannot be compressed.',
   'stream.head': 'The response to HEAD has no content.',
   'grpc.headerReserved': '{name} is set automatically over gRPC.',
   'grpc.timeout': 'Remove it; set transport.timeout.',

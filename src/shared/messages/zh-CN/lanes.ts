@@ -3,7 +3,7 @@ import type { lanes as english } from '../en/lanes.ts'
 export const lanes: Record<keyof typeof english, string> = {
   'grpcFailure.statusInvalid': 'grpc-status 无效',
   'grpcFailure.statusMissing': '响应没有 grpc-status',
-  'grpcFailure.compressed': '消息经压缩，但未约定压缩',
+  'grpcFailure.compressed': '压缩的消息既不是 gzip 也不是 deflate',
   'grpcFailure.notMessages': '内容不是由消息组成',
   'grpcFailure.tooLong': '消息超过 4 MiB',
   'grpcFailure.several': '一条消息得到多条响应',
@@ -143,6 +143,8 @@ export const lanes: Record<keyof typeof english, string> = {
   'streamFailure.endless': '{problem}。如果这个流不会结束，请添加 hold: end 或 hold: 30s',
   'streamFailure.endedWhileHeld': '服务器结束了流',
   'streamFailure.ended': '流在满足期望之前结束',
+  'streamFailure.unknownCoding': '流的 Content-Encoding 为 {encoding}，不受支持',
+  'streamFailure.bomb': '按 Content-Encoding 解码后，流的大小超过原来的 {factor} 倍',
   'tcpFailure.noMatch': '响应的前 16 KiB 中没有匹配；更长的响应请使用 "until"',
   'tcpFailure.unexpected': '响应与期望不符',
   'failure.cancelled': '已放弃',

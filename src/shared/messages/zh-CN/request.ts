@@ -99,7 +99,6 @@ export const request: Record<keyof typeof english, string> = {
   'protocol.useChecks': '请使用 checks。若响应是流，请添加 stream: sse 或 stream: chunks。',
   'stream.expectUnsupported': 'stream: {stream} 不能使用{expectation}。',
   'stream.redirects': '流不跟随重定向。',
-  'stream.compression': '流不能压缩。',
   'stream.head': 'HEAD 的响应没有内容。',
   'grpc.headerReserved': '{name}由 gRPC 自行设置。',
   'grpc.timeout': '请删除；请设置 transport.timeout。',

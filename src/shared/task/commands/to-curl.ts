@@ -1,3 +1,5 @@
+import { exemptHosts } from '../request/allowed-hosts.ts'
+import { isSecureUrl } from '../protocol.ts'
 import { contentTypeOf, isUtf16, sentCharset } from '../request/charset.ts'
 import { parseDuration } from '../../duration.ts'
 import { quotePosix as quote } from '../../shell-command.ts'
@@ -171,6 +173,7 @@ function bodyFlags({ body, bodyBase64, upload, form, multipart }: RequestSpec): 
 }
 
 function transportFlags(transport: TransportSpec, url: string): string[] {
+  const exempt = exemptHosts(transport.noProxy, isSecureUrl(url))
   const flags: (string | false)[] = [
     transport.protocol === 'http2' && (url.startsWith('http:') ? '--http2-prior-knowledge' : '--http2'),
     transport.protocol === 'http1' && '--http1.1',
@@ -180,7 +183,7 @@ function transportFlags(transport: TransportSpec, url: string): string[] {
     !transport.keepAlive && "-H 'Connection: close'",
     transport.timeout !== DEFAULT_TIMEOUT && `-m ${(parseDuration(transport.timeout) ?? 0) / 1000}`,
     transport.proxy !== undefined && `-x ${quote(transport.proxy)}`,
-    transport.noProxy !== undefined && `--noproxy ${quote(transport.noProxy.join(','))}`,
+    exempt.length > 0 && `--noproxy ${quote(exempt.join(','))}`,
     ...(transport.resolve ?? []).map((rule) => `--resolve ${quote(rule)}`),
     ...(transport.connectTo ?? []).map((rule) => `--connect-to ${quote(rule)}`),
   ]

@@ -61,6 +61,8 @@ type Parsed<T> = { ok: true; check: T } | { ok: false; problem: Problem }
 
 /** Applies unless a check or a test names the status, see `status-rule.ts`. */
 export const DEFAULT_STATUS_CHECK = 'status < 400'
+/** A redirect that is not followed is no stream. */
+export const DEFAULT_STREAM_CHECK = 'status < 300'
 /** Applies over gRPC, where the trailers of the response hold the status of the call. */
 export const DEFAULT_GRPC_CHECK = 'grpc-status == OK'
 
@@ -133,7 +135,7 @@ export function formatComparison(comparison: ValueComparison): string {
 
 interface CheckedTask {
   checks: readonly string[]
-  request?: { url: string }
+  request?: { url: string; stream?: string | undefined }
   code?: { after?: unknown }
 }
 
@@ -144,7 +146,7 @@ interface CheckedTask {
 export function checksOf(spec: CheckedTask): Check[] {
   const checks = parsedChecks(spec.checks)
   // A test may name the status, so the default check waits for the code.
-  const expression = spec.code?.after === undefined ? defaultBeside(checks, protocolIn(spec)) : null
+  const expression = spec.code?.after === undefined ? defaultBeside(checks, spec, protocolIn(spec)) : null
   if (expression === null) return checks
   const [added] = parsedChecks([expression])
   DEFAULT_CHECKS.add(added!)
@@ -153,17 +155,18 @@ export function checksOf(spec: CheckedTask): Check[] {
 
 /** The default check of the protocol. Null if a check names the statuses that it accepts, and for TCP, which has none. */
 export function defaultCheckOf(task: CheckedTask, protocol: string = protocolIn(task)): string | null {
-  return defaultBeside(parsedChecks(task.checks), protocol)
+  return defaultBeside(parsedChecks(task.checks), task, protocol)
 }
 
 function protocolIn({ request }: CheckedTask): string {
   return request === undefined ? 'http' : protocolOf(request.url)
 }
 
-function defaultBeside(checks: readonly Check[], protocol: string): string | null {
+function defaultBeside(checks: readonly Check[], { request }: CheckedTask, protocol: string): string | null {
   const subject = protocol === 'grpc' ? 'grpc-status' : 'status'
   if (protocol === 'tcp' || checks.some((check) => check.subject === subject && namesStatuses(check))) return null
-  return protocol === 'grpc' ? DEFAULT_GRPC_CHECK : DEFAULT_STATUS_CHECK
+  if (protocol === 'grpc') return DEFAULT_GRPC_CHECK
+  return request?.stream === undefined ? DEFAULT_STATUS_CHECK : DEFAULT_STREAM_CHECK
 }
 
 function parsedChecks(expressions: readonly string[]): Check[] {

@@ -1,7 +1,7 @@
 import ipaddr from 'ipaddr.js'
 import { cached } from '../../cached.ts'
 import type { TransportSpec } from '../task.ts'
-import { withoutBrackets } from './url-host.ts'
+import { withoutBrackets, type Server } from './url-host.ts'
 
 /** Decides which hosts may receive load without confirmation. The caller passes the function that looks up names. */
 
@@ -144,16 +144,15 @@ export const ipOf: (text: string) => IpAddress | null = cached((text) => {
   return url && (v4 === undefined ? ipaddr.IPv6 : ipaddr.IPv4).parse(withoutBrackets(url.hostname))
 })
 
-/**
- * The proxy for requests to a host; null: connect directly.
- * @param host without brackets.
- */
-export function proxyTo(
-  { proxy, noProxy = [] }: Pick<TransportSpec, 'proxy' | 'noProxy'>,
-  host: string,
-  port: number,
-): string | null {
-  return proxy === undefined || isExempt(noProxy, host, port) ? null : proxy
+/** The proxy for the connections to a server, whatever their protocol; null: connect directly. */
+export function proxyTo({ proxy, noProxy }: Pick<TransportSpec, 'proxy' | 'noProxy'>, to: Server): string | null {
+  return proxy === undefined || isExempt(exemptHosts(noProxy, to.secure), to.host, to.port) ? null : proxy
+}
+
+/** An entry that begins with `https://` applies only to connections with TLS, and one with `http://` only to the others. */
+export function exemptHosts(noProxy: readonly string[] | undefined, secure: boolean): string[] {
+  const own = secure ? /^https:\/\//i : /^http:\/\//i
+  return (noProxy ?? []).map((entry) => entry.replace(own, '')).filter((entry) => !entry.includes('://'))
 }
 
 /**

@@ -42,10 +42,7 @@ export function withDefaultHeaders(request: RequestSpec, headers?: Headers): Req
   const protocol = protocolOf(request.url)
   if (headers === undefined || protocol === 'tcp') return request
   const setsType = protocol === 'grpc' || (request.multipart ?? request.form) !== undefined
-  const fitting = without(
-    headers,
-    (name) => (name === 'content-type' && setsType) || (name === 'accept-encoding' && request.stream !== undefined),
-  )
+  const fitting = without(headers, (name) => name === 'content-type' && setsType)
   return { ...request, headers: mergedHeaders(fitting, request.headers) }
 }
 

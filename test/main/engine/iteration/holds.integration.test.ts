@@ -196,7 +196,7 @@ describe('users who hold connections', () => {
     const server = await feedServer('sse')
     const steps = [feed(server, { url: `${server.url}/moved`, hold: '1h' })]
     const { errors } = await run(server, { load: { users: 1, iterations: 1 }, steps })
-    expect(errors).toEqual({ 'feed: status 302 instead of a stream, which follows no redirects': 1 })
+    expect(errors).toEqual({ 'feed: 302 Found': 1 })
   })
 
   it('get the reply that they wait for when the load ends', async () => {

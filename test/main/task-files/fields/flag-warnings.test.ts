@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { flagWarnings } from '../../../../src/main/task-files/fields/flag-warnings.ts'
 import { prepareRun } from '../../../../src/main/task-files/prepare-run.ts'
 import { readPlan } from '../../../../src/main/task-files/sources/imported.ts'
@@ -57,14 +57,6 @@ test.each([
 ])('-u %s with a task that has %j names --users', async (user, auth) => {
   await expect(warningsOf({ request, load: users, ...auth }, { user })).rejects.toMatchObject({
     problems: [{ path: '--user', hint: expect.stringContaining('--users 5') }],
-  })
-})
-
-test('--proxy env is refused for a WebSocket, which would not use the proxy', async () => {
-  vi.stubEnv('http_proxy', 'http://127.0.0.1:1')
-  onTestFinished(() => void vi.unstubAllEnvs())
-  await expect(warningsOf({ request: { url: 'ws://127.0.0.1/' } }, { proxy: 'env' })).rejects.toMatchObject({
-    problems: [{ path: '--proxy' }],
   })
 })
 

@@ -88,7 +88,7 @@ export function requestTarget(from: CompiledRequest, url: URL): CompiledRequest 
   const { host, port } = endpointOf(url)
   // HTTP/2 without TLS was configured for the first host only.
   const http2 = from.http2 && (secure || !from.secure)
-  const proxy = from.proxies === undefined ? from.proxy : proxyTo(from.proxies, host, port)
+  const proxy = from.proxies === undefined ? from.proxy : proxyTo(from.proxies, { secure, host, port })
   const to = { ...from, secure, host, port, http2, proxy, path: pathOf(url) }
   if (originKey(to) === originKey(from)) return to
   const { rejectUnauthorized, ca, keyExchange } = from.tls ?? from.trust ?? { rejectUnauthorized: true, ca: undefined }

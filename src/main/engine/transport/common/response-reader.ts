@@ -23,6 +23,10 @@ export interface ResponseReader {
    * @param kept the content will be checked or sampled.
    */
   head(status: number, kept: boolean): boolean
+  /** Whether it needs {@link encodedAs}, after {@link head}. */
+  readonly isStream?: boolean
+  /** Gets the values of Content-Encoding before the content, see `encodingIn`. */
+  encodedAs?(encoding: string): void
   /**
    * Content has arrived. Returns true when the rest of the response does not matter: the expected content is there, or
    * the content is invalid (see {@link failure}).

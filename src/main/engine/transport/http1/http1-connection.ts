@@ -12,7 +12,9 @@ import type { SerialOwner } from '../common/serial-lane.ts'
 import { SerialSocket } from '../common/serial-socket.ts'
 import { Http1Parser } from './http1-parser.ts'
 import type { ParserHandler } from './http1-parser.ts'
-import { streamReaders, type StreamReader } from '../streams/stream-reader.ts'
+import { streamReaders, type DecodingReader } from '../streams/decoding-reader.ts'
+import { encodingIn } from '../common/content-codings.ts'
+import { latin1Text } from './http1-bytes.ts'
 import { uploadIn, type Upload } from '../common/upload.ts'
 import type { ExchangeDetails } from '../common/exchange-details.ts'
 import type { Tracer } from '../common/traceparent.ts'
@@ -65,7 +67,7 @@ interface Http1Traits {
   source: Messages | null
   headOnly: boolean
   /** Creates the reader for streamed responses; null if responses need not be inspected as they arrive. */
-  reader: (() => StreamReader) | null
+  reader: (() => DecodingReader) | null
 }
 
 /** A server may respond to a request this large before it is completely sent; then the connection is not reused. */
@@ -81,7 +83,7 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
   /** Size of the last request. */
   private length: number
   private readonly parser: Http1Parser
-  private readonly reader: StreamReader | null
+  private readonly reader: DecodingReader | null
   private status = 0
   /** The head is all that a held stream expects. */
   private stopsAtHead = false
@@ -118,6 +120,7 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
 
   onHeadLines(bytes: Uint8Array, start: number, end: number): void {
     this.collector?.addHeadLines(bytes, start, end)
+    if (this.reader?.isStream === true) this.reader.encodedAs(encodingIn(latin1Text(bytes, start, end)))
   }
 
   onFold(bytes: Uint8Array, start: number, end: number): void {

@@ -1,6 +1,7 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
 import { isRepeatable } from '../common/compiled-request.ts'
+import { encodingIn } from '../common/content-codings.ts'
 import type { Dial } from '../common/dial.ts'
 import { isClosing } from '../common/failure.ts'
 import type { Failure } from '../common/failure.ts'
@@ -308,6 +309,10 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
       stream.collector.addHeadLines(text, 0, text.length)
     }
     const isEnough = stream.reader?.head(head.status, stream.collector !== null) === true
+    if (stream.reader?.isStream === true) {
+      if (!head.readFields(block, start, end)) return this.badHead(stream)
+      stream.reader.encodedAs!(encodingIn(head.lines()))
+    }
     if (!endStream) return isEnough ? this.completeEarly(stream, stream.reader) : undefined
     if (stream.reader !== null && !this.readTrailers(stream, head.readFields(block, start, end), stream.reader)) return
     this.complete(stream)

@@ -16,7 +16,7 @@ import { Http2RequestEncoder, Http2Stream } from './http2-stream.ts'
 import type { Http2Request } from './http2-stream.ts'
 import { AddressSpread } from './address-spread.ts'
 import type { LaneUser } from '../common/user-connections.ts'
-import { streamReaders } from '../streams/stream-reader.ts'
+import { streamReaders } from '../streams/decoding-reader.ts'
 import { STREAMS_PER_CONNECTION } from '../../../../shared/task/running/connection-scope.ts'
 
 /**

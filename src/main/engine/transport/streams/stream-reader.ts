@@ -10,12 +10,6 @@ import { ModelEvents } from './model-events.ts'
 
 export type StreamSink = Pick<LaneSink, 'pieceReceived' | 'answerMeasured' | 'holderFor'>
 
-/** Returns a function that creates readers for the responses of a lane; null if none of them is a stream. */
-export function streamReaders(request: CompiledRequest, sink: StreamSink): (() => StreamReader) | null {
-  const planFor = streamPlans(request)
-  return planFor === undefined ? null : () => new StreamReader(planFor, sink)
-}
-
 /** Undefined if no response of a lane is a stream. */
 export function streamPlans({ stream, source }: CompiledRequest): RequestSource['streamFor'] {
   return source?.streamFor ?? (stream === undefined ? undefined : (n: number) => streamPlanFor(stream, n))
@@ -46,6 +40,11 @@ export class StreamReader implements ResponseReader {
 
   get failure(): Failure | null {
     return this.#response?.failure ?? null
+  }
+
+  /** False for the other requests of steps, and once the status shows that no stream follows. */
+  get isStream(): boolean {
+    return this.#response !== null
   }
 
   get holder(): Holder | null {

@@ -112,7 +112,7 @@ export const transportObject = z
       .max(MAX_RULES)
       .meta({
         description:
-          'Hosts to which requests are sent without the proxy: names (including their subdomains), addresses or networks.',
+          'Hosts to which requests are sent without the proxy: names (including their subdomains), addresses or networks. https://* stands for all with TLS, http://* for all others.',
         examples: [['internal.example', '10.0.0.0/8']],
       })
       .optional(),

@@ -9,7 +9,6 @@ import { templatesOf } from '../../values/template-problems.ts'
 import { hasVariables, variablesOf } from '../../expressions/template-text.ts'
 import type { Check } from '../../expressions/check.ts'
 import type { Problem } from '../../../errors.ts'
-import { writtenHeaderName } from '../../request/header-name.ts'
 import type { Protocol } from '../../protocol.ts'
 import type { RequestSpec, TaskSpec } from '../../task.ts'
 import { socketProblems } from '../parts/socket-schema.ts'
@@ -23,7 +22,7 @@ const MAX_PING_BYTES = 125
 const BODIES = ['body', 'bodyBase64', 'bodyFile', 'upload', 'form', 'multipart'] as const
 const OF_GRPC = ['message', 'proto', 'protoPath', 'descriptor'] as const
 /** Headers that gRPC sets itself. */
-const SET_BY_GRPC = /^(content-type|grpc-.*)$/i
+const SET_BY_GRPC = /^(content-type|grpc-(?!accept-encoding$).*)$/i
 
 /** @param written the input as plain objects, to distinguish values set by the user from defaults. */
 export function protocolProblems(
@@ -82,7 +81,6 @@ function httpProblems(spec: TaskSpec, has: (name: string) => boolean): Problem[]
 
 /** Reports options that do not work for a streamed response, which is read while it arrives. */
 function streamProblems({ request, transport }: TaskSpec, stream: 'sse' | 'chunks'): Problem[] {
-  const encoding = writtenHeaderName(request.headers, 'accept-encoding')
   const parsed = request.expect === undefined ? null : parseExpectation(request.expect)
   const unsupported: (Problem | false)[] = [
     parsed?.ok === true &&
@@ -93,7 +91,6 @@ function streamProblems({ request, transport }: TaskSpec, stream: 'sse' | 'chunk
         msg('hint.known', { known: supportedExpectations(stream) }),
       ),
     transport.follow && problem('transport.follow', msg('stream.redirects'), msg('hint.remove')),
-    encoding !== undefined && problem(`request.headers.${encoding}`, msg('stream.compression'), msg('hint.remove')),
     request.method === 'HEAD' && problem('request.method', msg('stream.head'), msg('hint.use', { name: 'GET' })),
   ]
   return unsupported.filter((found) => found !== false)

@@ -28,12 +28,6 @@ describe('a task that reads a stream', () => {
     [{ url: 'http://a.example', stream: 'chunks', expect: 'echo' }, {}, 'request.expect', 'bytes 7, chunks 10, end'],
     [{ url: 'http://a.example', stream: 'chunks', expect: 'chunks 0' }, {}, 'request.expect', 'chunks 10'],
     [{ url: 'http://a.example', stream: 'lines' }, {}, 'request.stream', 'sse'],
-    [
-      { url: 'http://a.example', stream: 'sse', headers: { 'Accept-Encoding': 'gzip' } },
-      {},
-      'request.headers.Accept-Encoding',
-      'Remove it.',
-    ],
     [{ url: 'http://a.example', stream: 'sse', method: 'HEAD' }, {}, 'request.method', 'Use GET.'],
     [{ url: 'http://a.example', stream: 'sse' }, { transport: { follow: true } }, 'transport.follow', 'Remove it.'],
     [{ url: 'ws://a.example', stream: 'sse' }, {}, 'request.stream', 'Remove it.'],
