@@ -1,3 +1,4 @@
+import { StreamTotal } from '../../src/shared/results/counting/totals/stream-total.ts'
 import { english, type Text } from '../../src/shared/messages/message.ts'
 import { expect, onTestFinished, vi } from 'vitest'
 import type { GrpcOutcome } from '../../src/main/engine/transport/common/response-reader.ts'
@@ -152,7 +153,11 @@ export class LaneDriver {
       sent: () => void (this.sent += 1),
       redirected: () => void (this.hops += 1),
       resent: () => void (this.resent += 1),
-      pieceReceived: (_dueAt, first, ms) => void this.pieces.push({ first, ms }),
+      streamCounters: () => [
+        Object.assign(new StreamTotal(), {
+          recordPiece: (first: boolean, ms: number) => void this.pieces.push({ first, ms }),
+        }),
+      ],
       done: (dueAt, sentAt, headAt, endedAt, status, bytesReceived, head, body, _n, grpc = null) => {
         ledger.done += 1
         this.#end(dueAt, {

@@ -88,6 +88,8 @@ export const tableText = {
   'streams.firstChunk': { en: 'To first chunk', 'zh-CN': '首块时间' },
   'streams.gap': { en: 'Between chunks', 'zh-CN': '块间隔' },
   'streams.firstText': { en: 'To first text', 'zh-CN': '首字时间' },
+  'streams.tokenGap': { en: 'Between tokens (ITL)', 'zh-CN': 'token 间隔（ITL）' },
+  'streams.textGap': { en: 'Gaps in the text', 'zh-CN': '文本间隔' },
   'streams.tokenSpeed': { en: 'Tokens/s per answer: {figures}', 'zh-CN': '单个回答 token/s：{figures}' },
 
   'held.title': { en: 'Held connections', 'zh-CN': '保持的连接' },

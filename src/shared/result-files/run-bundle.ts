@@ -7,6 +7,7 @@ import type { Run } from '../results/run.ts'
 import type { Summary } from '../results/summary.ts'
 import {
   endingSchema,
+  answerPointSchema,
   heldPointSchema,
   metricPointsSchema,
   monitoredSchema,
@@ -62,6 +63,7 @@ const point = z.looseObject({
   heat: z.array(count).max(4096),
   monitored: monitoredSchema.optional(),
   held: heldPointSchema.optional(),
+  answers: answerPointSchema.optional(),
   metrics: metricPointsSchema.optional(),
   problems: z.array(z.string()).max(100),
   nodes: z.array(z.looseObject({ id: text, started: count, completed: count })).max(1000),

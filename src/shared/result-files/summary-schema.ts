@@ -67,10 +67,31 @@ export const metricPointsSchema: z.ZodType = z
   )
   .max(100)
 export const heldPointSchema: z.ZodType = z.looseObject({ open: count, lost: count, messages: count })
+export const answerPointSchema: z.ZodType = z.looseObject({
+  tokens: count,
+  promptTokens: count,
+  firstTextP50: ms,
+  firstTextP95: ms,
+  tokenGapP50: ms,
+  tokenGapP95: ms,
+  speedP50: ms,
+})
+const length = z.looseObject({ min: count, p50: count, mean: count, p95: count, max: count })
 const stream = z.looseObject({
   chunks: count,
   firstChunk: times,
   gap: times,
+  firstText: times.optional(),
+  tokenGap: times.optional(),
+  textGap: times.optional(),
+  tokensPerSecond: z.looseObject({ min: ms, p5: ms, p50: ms, mean: ms, max: ms }).optional(),
+  tokens: count.optional(),
+  tokenRate: count.optional(),
+  promptTokens: count.optional(),
+  promptTokenRate: count.optional(),
+  cachedTokens: count.optional(),
+  answerLength: length.optional(),
+  promptLength: length.optional(),
   held: z
     .looseObject({
       opened: count,
@@ -140,6 +161,7 @@ const point = z.looseObject({
         unanswered: count.optional(),
         inFlight: count.optional(),
         held: heldPointSchema.optional(),
+        answers: answerPointSchema.optional(),
         heat: z.array(count),
       }),
     )
@@ -149,6 +171,7 @@ const point = z.looseObject({
   serverTiming: serverTimingSchema.optional(),
   metrics: metricPointsSchema.optional(),
   held: heldPointSchema.optional(),
+  answers: answerPointSchema.optional(),
 })
 const event = z.looseObject({
   atMs: number,

@@ -219,10 +219,25 @@ export interface StreamTally {
   gap: Uint8Array
   /** Only for language models: from the actual send to the first generated text. */
   firstText?: Uint8Array
-  /** Generated tokens, if the responses report them. */
-  tokens?: number
-  /** The speed of each answer, in thousandths. */
+  /** How long responses have waited for that text until their timeout. They may not be those of a language model. */
+  silence?: Uint8Array
+  /** For each answer, the mean time between its tokens. */
+  tokenGap?: Uint8Array
+  /** Time between consecutive events with generated text. */
+  textGap?: Uint8Array
+  /** The speed of each answer, and the tokens of each answer and prompt, all in thousandths. */
   tokensPerSecond?: Uint8Array
+  answerLength?: Uint8Array
+  promptLength?: Uint8Array
+  /** The tokens that the answers have reported at their end. `cachedTokens` are part of `promptTokens`. */
+  tokens?: number
+  promptTokens?: number
+  cachedTokens?: number
+  /**
+   * Generated tokens by the time of their arrival: one for each event with text, and the others of an answer at its
+   * end. Set if a language model has sent text, or has ended an answer.
+   */
+  arrivedTokens?: number
   /** Only if users hold connections. */
   held?: HeldTally
 }

@@ -38,19 +38,46 @@ export interface Distribution {
 
 export type TokenSpeed = Record<'min' | 'p5' | 'p50' | 'mean' | 'max', number | null>
 
+/** The tokens of single answers or prompts. */
+export type TokenLength = Record<'min' | 'p50' | 'mean' | 'p95' | 'max', number>
+
+/** The answers of language models in one second. Times are in ms, and null if none was measured in it. */
+export interface AnswerPoint {
+  /** Generated tokens that arrived: one for each event with text, and the others of an answer with its usage. */
+  tokens: number
+  /** Those of the answers that ended. The same applies to `tokenGap` and the speed, in tokens per second. */
+  promptTokens: number
+  firstTextP50: number | null
+  firstTextP95: number | null
+  tokenGapP50: number | null
+  tokenGapP95: number | null
+  speedP50: number | null
+}
+
 /** The results of streamed responses. The optional ones exist only for language models. */
 export interface StreamResult {
   chunks: number
   firstChunk: Distribution
   gap: Distribution
-  /** From the actual send to the first generated text. */
+  /** Time to first token (TTFT): from the actual send to the first generated text. */
   firstText?: Distribution
-  /** How many responses had such text. */
+  /** How many responses had such text, or waited for it until their timeout. */
   answers?: number
-  /** Generated tokens, as the responses report them. */
-  tokens?: number
+  /** Time between tokens (ITL): the mean of each answer, from its first text to its last. */
+  tokenGap?: Distribution
+  /** Each wait between two events with text. Unlike `tokenGap`, it shows a single stall. */
+  textGap?: Distribution
   /** The speed of single answers, after their first text. */
   tokensPerSecond?: TokenSpeed
+  /** Generated tokens, as the responses report them: in all, and per second of the run. */
+  tokens?: number
+  tokenRate?: number
+  /** The same for the tokens of prompts. `cachedTokens` are part of them. */
+  promptTokens?: number
+  promptTokenRate?: number
+  cachedTokens?: number
+  answerLength?: TokenLength
+  promptLength?: TokenLength
   /** Only if users hold connections. `chunks` are then their messages. */
   held?: HeldResult
 }
@@ -157,6 +184,8 @@ export interface Point {
   serverTiming?: ServerTimingPoint[] | undefined
   /** Missing in a second without held connections. */
   held?: HeldPoint | undefined
+  /** Missing in a second without output of a language model. */
+  answers?: AnswerPoint | undefined
   /** The custom metrics that got values in this second; at most 20. Missing if there are none. */
   metrics?: MetricPoint[] | undefined
 }
@@ -183,6 +212,8 @@ export interface StepPoint extends Pick<
   inFlight?: number | undefined
   /** Only for a scenario, in a second with held connections. */
   held?: HeldPoint | undefined
+  /** Missing in a second without output of a language model, and in `moreSteps`. */
+  answers?: AnswerPoint | undefined
   heat: ArrayLike<number>
 }
 
@@ -211,6 +242,7 @@ export type ChartPoint = Pick<
   | 'steps'
   | 'moreSteps'
   | 'held'
+  | 'answers'
   | 'metrics'
 > & { heat: ArrayLike<number> }
 
@@ -316,7 +348,7 @@ export interface StepResult {
   statusCodes?: Record<string, number>
   /** Missing if all times have the same status. */
   responseTimeByStatus?: Record<string, Distribution>
-  /** Only for a step or a scenario that holds connections. */
+  /** Only for a step or a scenario that has streams or holds connections. */
   stream?: StreamResult
 }
 

@@ -80,7 +80,8 @@ export function streamTable({ stream }: TableSource, { words }: Reader): Table |
     ...headsAndRows(seen, [
       [
         words('phases.phase'),
-        (name) => labelCell(words(held && name !== 'firstText' ? `held.${name}` : `streams.${name}`)),
+        (name) =>
+          labelCell(words(held && (name === 'firstChunk' || name === 'gap') ? `held.${name}` : `streams.${name}`)),
       ],
       ...timeColumns((name: (typeof seen)[number]) => stream[name]),
     ]),

@@ -290,8 +290,8 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
 
 /** The due time decides where an exchange is counted. So a wait for `--max-rate` is taken from the later times instead. */
 function asExchanges(sink: LaneSink, server: string): IterationSink {
-  const describe = (n: number, { target, message, serverTiming }: Iteration['details']): void =>
-    sink.detailsOf?.(n)?.set(target, message, serverTiming)
+  const describe = (n: number, { target, message, serverTiming, answer }: Iteration['details']): void =>
+    sink.detailsOf?.(n)?.set(target, message, serverTiming, answer)
   return {
     wantsContent: ({ n }, status) => sink.wantsContent(status, n),
     sent: ({ dueAt, sentAt: before, n, redirect, waitedMs }, sentAt, bytes) =>

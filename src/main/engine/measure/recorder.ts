@@ -17,7 +17,7 @@ import { ErrorSampler, type FailedRequest } from './error-sampler.ts'
 import { LiveTally } from './tally.ts'
 import { recordDuration } from '../../../shared/task/load/duration-trend.ts'
 import { isTimeout } from '../transport/common/failure.ts'
-import type { ModelAnswer } from '../../../shared/results/counting/totals/stream-total.ts'
+import type { StreamCounter } from '../../../shared/results/counting/totals/stream-total.ts'
 import type { LogBuffer } from './log-buffer.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
@@ -301,12 +301,9 @@ export class Recorder implements LaneSink {
     this.#details.clear()
   }
 
-  pieceReceived(dueAt: number, first: boolean, ms: number): void {
-    this.tallyFor(dueAt).pieces?.recordPiece(first, ms)
-  }
-
-  answerMeasured(dueAt: number, answer: ModelAnswer): void {
-    this.tallyFor(dueAt).pieces?.recordAnswer(answer)
+  streamCounters(dueAt: number): StreamCounter[] {
+    const { pieces } = this.tallyFor(dueAt)
+    return pieces === null ? [] : [pieces]
   }
 
   failed(dueAt: number, sentAt: number, now: number, kind: ErrorKind, message: Text, bytes: number, n = 0): void {

@@ -111,7 +111,7 @@ export class LiveTally {
 
   /** True when nothing was recorded. */
   get empty(): boolean {
-    if (this.pieces?.held != null) return false
+    if (this.pieces?.held != null || this.pieces?.arrivedTokens != null) return false
     return (
       this.planned +
         this.started +

@@ -1,5 +1,7 @@
 import { type Translatable, texts } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
+import { StreamTotal, type ModelAnswer } from '../../../shared/results/counting/totals/stream-total.ts'
+import { ExchangeDetails } from './common/exchange-details.ts'
 import type { CompiledRequest } from './common/compiled-request.ts'
 import type { LaneOptions, LaneSink } from './common/lane.ts'
 import type { GrpcOutcome } from './common/response-reader.ts'
@@ -17,6 +19,7 @@ export interface SingleResponse {
   totalMs: number
   /** Number of pieces of a streamed response. */
   chunks: number
+  answer: ModelAnswer | null
 }
 
 export type SingleOutcome =
@@ -51,7 +54,8 @@ export async function exchangeOnce(
 /** Stores the whole result. Head, body and gRPC outcome are copied, because they are valid only during the call. */
 function sinkOf(resolve: (outcome: SingleOutcome) => void, connected: LaneSink['connected']): LaneSink {
   const nothing = (): void => {}
-  let chunks = 0
+  const stream = new StreamTotal()
+  const details = new ExchangeDetails()
   return {
     wantsContent: () => true,
     sent: nothing,
@@ -59,16 +63,19 @@ function sinkOf(resolve: (outcome: SingleOutcome) => void, connected: LaneSink['
     dropped: nothing,
     idle: nothing,
     connected,
-    pieceReceived: () => void (chunks += 1),
+    streamCounters: () => [stream],
+    detailsOf: () => details,
     done: (dueAt, sentAt, headAt, now, status, bytesReceived, head, body, _n, grpc = null) => {
       const kept = {
         head: head === null ? null : Buffer.from(head),
         body: body === null ? null : Buffer.from(body),
         grpc: grpc === null ? null : { ...grpc },
+        chunks: stream.chunks,
+        answer: details.answer,
       }
       resolve({
         ok: true,
-        response: { status, bytesReceived, ...kept, firstByteMs: headAt - sentAt, totalMs: now - dueAt, chunks },
+        response: { status, bytesReceived, ...kept, firstByteMs: headAt - sentAt, totalMs: now - dueAt },
       })
     },
     failed: (dueAt, _sentAt, now, kind, message) =>

@@ -1,5 +1,6 @@
 import { msg } from '../../../shared/messages/en/lanes.ts'
 import type { Text } from '../../../shared/messages/message.ts'
+import type { StreamCounter } from '../../../shared/results/counting/totals/stream-total.ts'
 import { GRPC_STATUSES, grpcStatusText } from '../../../shared/task/protocol.ts'
 import { decompressed } from '../../proto/grpc-compression.ts'
 import { PREFIX_BYTES } from '../../proto/grpc-prefix.ts'
@@ -39,6 +40,7 @@ interface Calls {
 
 /** Longer messages are refused; this is the default of gRPC's own clients. */
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024
+const NO_COUNTERS: readonly StreamCounter[] = []
 const SHOWN_CHARACTERS = 200
 const [OK, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED] = [0, 1, 2, 4]
 /** How servers end a call whose deadline has passed. In Go, a handler that returns the error of its context gives UNKNOWN. */
@@ -57,7 +59,6 @@ class GrpcReader implements ResponseReader {
   /** Undefined: the call is read to its end. */
   private plan: StreamPlan | undefined
   private isSatisfied = false
-  private n = 0
   private readonly result: GrpcOutcome = { code: -1, text: '', messages: 0, bytes: 0 }
   private readonly prefix = Buffer.alloc(PREFIX_BYTES)
   private prefixLength = 0
@@ -68,7 +69,7 @@ class GrpcReader implements ResponseReader {
   private last: Buffer | null = null
   private isWanted = false
   private status = 0
-  private dueAt = 0
+  private counters: readonly StreamCounter[] = NO_COUNTERS
   private sentAt = 0
   private previousAt = 0
 
@@ -91,7 +92,6 @@ class GrpcReader implements ResponseReader {
     this.plan = planFor?.(n)
     this.holder = (this.plan?.isHeld && sink.holderFor?.(n)) ?? null
     this.isSatisfied = this.opensWhenSent
-    this.n = n
     this.status = 0
     this.failure = null
     this.firstAt = 0
@@ -103,8 +103,8 @@ class GrpcReader implements ResponseReader {
     this.left = 0
     this.parts = []
     this.last = null
-    this.dueAt = dueAt
-    this.sentAt = sentAt
+    this.sentAt = this.previousAt = sentAt
+    this.counters = (this.call.streams && this.holder === null ? sink.streamCounters?.(dueAt, n) : null) ?? NO_COUNTERS
   }
 
   head(status: number, kept: boolean): boolean {
@@ -157,6 +157,7 @@ class GrpcReader implements ResponseReader {
     result.code = DEADLINE_EXCEEDED
     result.text = grpcStatusText(DEADLINE_EXCEEDED)
     if (call.mayExceedDeadline === true && plan?.isHeld !== true) return null
+    for (const counter of this.counters) counter.recordWait(this.firstAt === 0, performance.now() - this.previousAt)
     const timeout = timeoutsOf(this.calls.timeoutMs)[result.messages > 0 ? 'wholeResponse' : 'response']
     const problem = msg('grpcFailure.deadline', { status: result.text, problem: timeout.message })
     if (plan?.expect.answer === 'any') return { ...timeout, message: msg('grpcFailure.noHeaders', { problem }) }
@@ -213,8 +214,7 @@ class GrpcReader implements ResponseReader {
     const first = this.firstAt === 0
     if (first) this.firstAt = now
     if (this.holder !== null) this.holder.message(now)
-    else if (this.call.streams)
-      this.calls.sink.pieceReceived?.(this.dueAt, first, now - (first ? this.sentAt : this.previousAt), this.n)
+    for (const counter of this.counters) counter.recordPiece(first, now - this.previousAt)
     this.previousAt = now
     if (this.plan !== undefined) this.isSatisfied ||= this.isExpected(this.plan)
   }

@@ -38,7 +38,7 @@ export function withReports(create: CreateLane, report: (request: CompiledReques
       report({ ...request, ...parts })
       sink.sent(...input)
     }
-    const details = new ExchangeDetails()
+    const details = sink.detailsOf?.(1) ?? new ExchangeDetails()
     const done: typeof sink.done = (...result) => {
       report(withSentTrace({ ...request, ...parts }, details))
       sink.done(...result)

@@ -1,6 +1,7 @@
 import { highestField } from '../counting/totals/own-lag.ts'
 import { answeredIn, unansweredField } from '../counting/totals/answers.ts'
 import { ErrorGroups } from '../counting/totals/error-groups.ts'
+import { answersOfPoint, withAnswers } from '../counting/totals/answer-points.ts'
 import { heldTogether } from '../counting/totals/held-points.ts'
 import { heatOf } from '../heat.ts'
 import { Histogram } from '../histogram.ts'
@@ -69,6 +70,7 @@ export function mergeSeconds(
     ...mergedMetrics(known),
     ...timingsOfPoint(points.flatMap(({ serverTiming = [] }) => serverTiming)),
     ...heldTogether(points.map(({ held }) => held)),
+    ...answersOfPoint(known.map(({ stream }) => stream).reduce(withAnswers, undefined)),
   }
   const answered = points.reduce((all, one) => all + answeredIn(one), 0)
   Object.assign(point, unansweredField(point, answered))
@@ -84,9 +86,14 @@ function stepsOfScenarios(parts: readonly (MergedSecond | undefined)[]): Pick<Po
 
 /** The iterations of one scenario as an element of `steps`. */
 function rowOf(point: Point): StepPoint {
-  const { planned, inFlight, completed, failed, p50, p90, p95, p99, p999, max, serviceP99, heat, held } = point
+  const { planned, inFlight, completed, failed, p50, p90, p95, p99, p999, max, serviceP99, heat, held, answers } = point
   const row = { planned, inFlight, completed, failed, p50, p90, p95, p99, p999, max, serviceP99, heat }
-  return { ...row, ...unansweredField({ ...row, errors: [] }, answeredIn(point)), ...(held && { held }) }
+  return {
+    ...row,
+    ...unansweredField({ ...row, errors: [] }, answeredIn(point)),
+    ...(held && { held }),
+    ...(answers && { answers }),
+  }
 }
 
 function errorsOf(points: readonly Point[]): Point['errors'] {

@@ -61,7 +61,9 @@ export function silentHolds({ spec, results: { stream, steps } }: Ended): Messag
   }
   if (stream.chunks === 0)
     return stream.held.opened + stream.held.mostOpen > 0 ? msg(`warning.no-messages${advice()}`) : null
-  const silent = steps.find(({ name, stream: own }) => holding.has(name) && own?.chunks === 0 && own.held!.mostOpen > 0)
+  const silent = steps.find(
+    ({ name, stream: own }) => holding.has(name) && own?.chunks === 0 && (own.held?.mostOpen ?? 0) > 0,
+  )
   return silent === undefined ? null : msg(`warning.no-messages.step${advice(silent.name)}`, { name: silent.name })
 }
 

@@ -19,6 +19,7 @@ import { isQuoted, plainPattern, unquote, unquotePattern } from './quotes.ts'
  *     until "\r\n"   all bytes up to and including this text (TCP)
  *     bytes 7        this number of bytes (TCP, streams)
  *     matches "^OK"  a message, an event or TCP data that matches the regular expression
+ *     event "done"   an event with this name (SSE)
  *     events 10      this number of events (SSE) or messages (gRPC)
  *     chunks 10      this number of chunks (chunks)
  *     end            the end of the response; the default for streams
@@ -28,7 +29,7 @@ import { isQuoted, plainPattern, unquote, unquotePattern } from './quotes.ts'
  */
 export type Expectation =
   | { answer: 'any' | 'none' | 'echo' | 'pong' | 'end' }
-  | { answer: 'contains' | 'until' | 'matches'; text: string }
+  | { answer: 'contains' | 'until' | 'matches' | 'event'; text: string }
   | { answer: 'bytes' | 'events' | 'chunks'; count: number }
 
 /** `problem.path` is empty; the caller fills in the path of the expectation. */
@@ -47,6 +48,7 @@ const SUPPORTED_BY: Record<Answer, readonly ResponseSource[]> = {
   until: ['tcp'],
   bytes: ['tcp', 'sse', 'chunks'],
   matches: ['websocket', 'tcp', 'sse', 'grpc'],
+  event: ['sse'],
   events: ['sse', 'grpc'],
   chunks: ['chunks'],
   end: ['sse', 'chunks', 'grpc'],
@@ -57,6 +59,7 @@ const EXAMPLES: Record<string, string> = {
   until: 'until "\\r\\n"',
   bytes: 'bytes 7',
   matches: 'matches "^OK"',
+  event: 'event "done"',
   events: 'events 10',
   chunks: 'chunks 10',
 }
@@ -120,7 +123,7 @@ function parseCount(answer: 'bytes' | 'events' | 'chunks', rest: string): Parsed
   )
 }
 
-function parseText(answer: 'contains' | 'until' | 'matches', rest: string): ParsedExpectation {
+function parseText(answer: 'contains' | 'until' | 'matches' | 'event', rest: string): ParsedExpectation {
   const example = msg('hint.exampleAfterColon', { example: EXAMPLES[answer] ?? answer })
   const text = textOf(answer, rest)
   if (text === null || text === '')

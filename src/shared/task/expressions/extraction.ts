@@ -59,7 +59,7 @@ export type Extraction = (
  * How a JSON value is converted to text. By default, strings are taken as they are and other values as JSON.
  * - `as json`: strings keep their quotes too. Null is a value.
  * - `as string`: like `String()` in JavaScript, so a list becomes `1,2`. Null is a value.
- * - `joined`: like `as string`, but null counts as missing.
+ * - `joined`: like `as string`, but null counts as missing. After `all`: one text of all values, such as a streamed answer.
  */
 export type JsonForm = 'as json' | 'as string' | 'joined'
 

@@ -152,6 +152,8 @@ export const METRIC_TABLE = {
   'stream.firstChunk': { ...TIME, ...STREAM, ofStream: 'firstChunk' },
   'stream.gap': { ...TIME, ...STREAM, ofStream: 'gap' },
   'stream.firstText': { ...TIME, ...STREAM, ofStream: 'firstText' },
+  'stream.tokenGap': { ...TIME, ...STREAM, ofStream: 'tokenGap', initial: ['<', '50'] },
+  'stream.textGap': { ...TIME, ...STREAM, ofStream: 'textGap' },
   'stream.tokensPerSecond': {
     ...STREAM,
     kind: 'speed',
@@ -162,6 +164,14 @@ export const METRIC_TABLE = {
   },
   'stream.chunks': { ...COUNT, ...STREAM, per: 'run', ofStream: 'chunks', about: 'other', initial: ['>', '10'] },
   'stream.tokens': { ...COUNT, ...STREAM, per: 'run', ofStream: 'tokens', about: 'other', initial: ['>', '10'] },
+  'stream.promptTokens': {
+    ...COUNT,
+    ...STREAM,
+    per: 'run',
+    ofStream: 'promptTokens',
+    about: 'other',
+    initial: ['>', '10'],
+  },
   /** The most held connections that were open at once. It has no rate. */
   'stream.open': { ...COUNT, ...STREAM, per: 'run', ofStream: 'open', about: 'load', initial: ['>=', '100'] },
   'stream.lost': { ...COUNT, ...STREAM, per: 'run', ofStream: 'lost', about: 'failures', initial: ['<', '1'] },

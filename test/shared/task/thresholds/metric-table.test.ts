@@ -44,7 +44,15 @@ function summaryWith(thresholds: string[]): Summary {
   const aggregate = new RunAggregate(task, load)
   const ms20 = histogramOf(times(10, 20_000)).encode()
   const held = { opened: 10, lost: 0, open: 10 }
-  const stream = { held, chunks: 30, tokens: 50, firstChunk: ms20, gap: ms20, firstText: ms20, tokensPerSecond: ms20 }
+  const ofModels = {
+    tokens: 50,
+    promptTokens: 9,
+    firstText: ms20,
+    tokenGap: ms20,
+    textGap: ms20,
+    tokensPerSecond: ms20,
+  }
+  const stream = { held, chunks: 30, firstChunk: ms20, gap: ms20, ...ofModels }
   const steps = [{ requests: 10, failed: 0, response: ms20, service: ms20, stream }]
   for (const second of [0, 1]) {
     const one = sample(second, { response: times(10, 20_000), steps })
@@ -123,7 +131,7 @@ describe.each(METRICS)('the metric $name', (metric) => {
   })
 
   test('is in a table of the manual', () => {
-    const rows = ['checks', 'protocols']
+    const rows = ['checks', 'language-models']
       .flatMap((page) =>
         readFileSync(new URL(`../../../../docs/reference/${page}.md`, import.meta.url), 'utf8').split('\n'),
       )

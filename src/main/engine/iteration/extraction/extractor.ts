@@ -185,6 +185,11 @@ function finderOf(extraction: Extraction, path: string, { json, seed, sources, l
       const place = json.add(extraction.path, path)
       return ({ body }, _, n) => {
         const values = json.values(body, place) ?? []
+        if (which === 'all' && form === 'joined') {
+          const texts = values.map((value, i) => (value === null ? null : json.textOf(body!, place, value, i)))
+          last.type = VALUE_TYPES.string
+          return texts.every((text) => text === null) ? null : texts.join('')
+        }
         if (which === 'all') return values.length === 0 ? null : jsonList(json, body!, place, values)
         const index = indexOf(values.length, which, seed, n)
         const value = values[index]

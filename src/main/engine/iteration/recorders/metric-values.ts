@@ -52,7 +52,8 @@ export class MetricValues implements MetricSink {
       const found = Object.hasOwn(metrics, name) ? extractor.lastFound() : null
       if (found === null) continue
       const { type, kind } = this.#written.get(name)!
-      const isList = 'which' in extraction && extraction.which === 'all'
+      const isList =
+        'which' in extraction && extraction.which === 'all' && !('form' in extraction && extraction.form === 'joined')
       for (const value of isList ? (JSON.parse(found) as unknown[]) : [found]) {
         const problem = this.#record(iteration, type, kind, value)
         failure ??= problem

@@ -1,3 +1,4 @@
+import type { RpcError } from '../../../../shared/task/expressions/json-rpc.ts'
 import type { Expectation } from '../../../../shared/task/expressions/expect.ts'
 import type { ChallengeAuthSpec, HostCertificate, TransportSpec } from '../../../../shared/task/task.ts'
 import type { Pattern } from './pattern.ts'
@@ -85,6 +86,8 @@ export interface StreamPlan {
   expect: Expectation
   /** It stays open after the expected content. */
   isHeld?: true
+  /** The errors of JSON-RPC that fail it; by default all. */
+  rpcErrors?: readonly RpcError[]
   /** The compiled expression of `matches`. */
   pattern?: Pattern
   /** Set if `expect` has variables. Returns null if their values make it unusable; nothing matches then. */

@@ -1,3 +1,4 @@
+import type { ModelAnswer } from '../../../../shared/results/counting/totals/stream-total.ts'
 import type { CompiledRequest, RequestParts } from './compiled-request.ts'
 
 /** A request as it was sent: the HTTP/1.1 message as binary text, or its parts. */
@@ -14,11 +15,19 @@ export class ExchangeDetails {
   message: SentMessage | null = null
   /** The `Server-Timing` fields of the head and the trailers, as one list. */
   serverTiming = ''
+  /** Null unless a language model has streamed the response. */
+  answer: ModelAnswer | null = null
 
-  set(target: CompiledRequest | null, message: SentMessage | null, serverTiming: string): void {
+  set(
+    target: CompiledRequest | null,
+    message: SentMessage | null,
+    serverTiming: string,
+    answer: ModelAnswer | null = null,
+  ): void {
     this.target = target
     this.message = message
     this.serverTiming = serverTiming
+    this.answer = answer
   }
 
   clear(): void {

@@ -6,7 +6,7 @@ import type { AnsweredChallenge } from './answered-challenge.ts'
 import type { LaneFailure } from './failure.ts'
 import type { GrpcOutcome } from './response-reader.ts'
 import type { UserConnections } from './user-connections.ts'
-import type { ModelAnswer } from '../../../../shared/results/counting/totals/stream-total.ts'
+import type { StreamCounter } from '../../../../shared/results/counting/totals/stream-total.ts'
 import type { LaneName } from './lane-choice.ts'
 import type { ExchangeDetails } from './exchange-details.ts'
 import type { RequestTurns } from '../../schedule/request-turns.ts'
@@ -111,15 +111,10 @@ export interface LaneSink {
     n: number,
     grpc?: GrpcOutcome | null,
   ): void
-  /**
-   * A piece of a streamed response has arrived. `ms` counts from the request for the first piece, and from the previous
-   * piece for all others.
-   */
-  pieceReceived?(dueAt: number, first: boolean, ms: number, n?: number): void
+  /** Called when a request for a stream is sent. Returns what counts its pieces and their times. */
+  streamCounters?(dueAt: number, n: number): readonly StreamCounter[]
   /** Called when a request with `hold` is sent. Without a holder, its connection is closed after the response. */
   holderFor?(n: number): Holder | undefined
-  /** A language model has sent its first text, or has finished its answer. */
-  answerMeasured?(dueAt: number, answer: ModelAnswer, n: number): void
   /** The iteration failed. `sentAt` is 0 when it was never sent (no connection); it still counts as started. */
   failed(
     dueAt: number,

@@ -1,3 +1,4 @@
+import type { ModelAnswer } from '../../../../shared/results/counting/totals/stream-total.ts'
 import type { Failure } from './failure.ts'
 import type { Holder } from './holder.ts'
 
@@ -14,6 +15,8 @@ export interface ResponseReader {
   readonly outcome: GrpcOutcome | null
   /** Set if the stream stays open after the expected content. The reader then goes on counting its messages. */
   readonly holder: Holder | null
+  /** The figures so far, if the response is the answer of a language model. */
+  readonly answer?: ModelAnswer | null
   /** Such a stream expects no response at all. */
   readonly opensWhenSent?: boolean
   /** A request is being sent. @param n see Lane.send. */

@@ -45,7 +45,7 @@ export interface SerialConnection extends Pooled {
    * sent.
    */
   resume(lost: SerialConnection): number
-  /** Returns the failure for a response that has begun, and has not ended in time. */
+  /** Returns the failure for a response that has not ended in time. */
   overdue?(timeout: Failure): Failure
   /** Called when an exchange has ended. */
   describe?(details: ExchangeDetails | undefined): void
@@ -346,8 +346,8 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
       this.pool.discard(connection)
     } else {
       const { response, wholeResponse } = this.queue.timeouts
-      const failure = connection.hasResponse ? (connection.overdue?.(wholeResponse) ?? wholeResponse) : response
-      this.broke(connection, performance.now(), failure)
+      const timeout = connection.hasResponse ? wholeResponse : response
+      this.broke(connection, performance.now(), connection.overdue?.(timeout) ?? timeout)
     }
   }
 

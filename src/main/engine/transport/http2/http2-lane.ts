@@ -361,8 +361,8 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     return stream
   }
 
-  private describe({ n, request, serverTiming }: ActiveStream): void {
-    this.sink.detailsOf?.(n)?.set(this.target, request.from, serverTiming)
+  private describe({ n, request, serverTiming, reader }: ActiveStream): void {
+    this.sink.detailsOf?.(n)?.set(this.target, request.from, serverTiming, reader?.answer)
   }
 
   private recycle(stream: ActiveStream): void {

@@ -1,14 +1,17 @@
 /** Limit of the data kept of one event; the rest is ignored. */
 export const MAX_DATA_BYTES = 1_048_576
 
+/** The same for its name. */
+export const MAX_NAME_BYTES = 256
+
 const LF = 10
 const CR = 13
 const COLON = 58
 const SPACE = 32
 const DATA = Buffer.from('data')
 const EVENT = Buffer.from('event')
-const MAX_NAME = 64
-const NOTHING = Buffer.alloc(0)
+const ERROR = Buffer.from('error')
+const OPEN_OBJECT = 123
 const BOM = Buffer.from([0xef, 0xbb, 0xbf])
 const LINE_BREAK = Buffer.from('\n')
 
@@ -19,15 +22,25 @@ const VALUE_START = 2
 const VALUE = 3
 /** A comment, or a field other than `data` and `event`. */
 const IGNORED = 4
+/** After `error:`. */
+const ERROR_START = 5
+
+/**
+ * Returns true to stop parsing.
+ * @param data its lines are joined by LF. @param name one character for each byte. @param isCut the data went on.
+ */
+type OnEvent = (data: string, name: string, isCut: boolean) => boolean
 
 /**
  * Parses the events of a text/event-stream (html.spec.whatwg.org/multipage/server-sent-events.html, §9.2.6) from input
  * that may be cut anywhere. Only blocks with data count as events; comments, which keep connections alive, do not.
+ *
+ * A line `error: {…}` is not in the standard, but llama.cpp has sent it. It is read as an event named `error`.
  */
 export class EventParser {
   /** False: only events named `error` are reported with their data. */
   keepsData = true
-  private readonly onEvent: (data: Buffer, name: string) => boolean
+  private readonly onEvent: OnEvent
   private state = LINE_START
   /** The field that the line may be, and how many bytes of its name match so far. */
   private field = DATA
@@ -39,9 +52,11 @@ export class EventParser {
   private mark = 0
   private readonly parts: Buffer[] = []
   private collected = 0
+  /** The first part of the data while it lies in the input of {@link push}. Most events need no copy of it. */
+  private lent: Uint8Array | null = null
+  private lentStart = 0
 
-  /** @param onEvent returns true to stop parsing. Lines of the data are joined by LF. */
-  constructor(onEvent: (data: Buffer, name: string) => boolean) {
+  constructor(onEvent: OnEvent) {
     this.onEvent = onEvent
   }
 
@@ -72,6 +87,7 @@ export class EventParser {
         at++
       } else at = this.readByte(bytes, at, end, byte)
     }
+    this.copyLent()
   }
 
   private skipMark(bytes: Uint8Array, start: number, end: number): number {
@@ -92,6 +108,7 @@ export class EventParser {
         this.state = byte === COLON ? IGNORED : NAME
         return byte === COLON ? at + 1 : at
       case NAME:
+        if (this.matched === 1 && this.field === EVENT && byte === ERROR[1]) this.field = ERROR
         if (byte === COLON) this.state = this.matched === this.field.length ? this.beginValue() : IGNORED
         else if (byte === this.field[this.matched]) this.matched++
         else this.state = IGNORED
@@ -99,6 +116,10 @@ export class EventParser {
       case VALUE_START:
         this.state = VALUE
         return byte === SPACE ? at + 1 : at
+      case ERROR_START:
+        if (byte === SPACE) return at + 1
+        this.state = byte === OPEN_OBJECT ? this.beginError() : IGNORED
+        return at
       default:
         return this.readRest(bytes, at, end)
     }
@@ -110,11 +131,20 @@ export class EventParser {
     while (at < end && bytes[at] !== LF && bytes[at] !== CR) at++
     if (this.state !== VALUE) return at
     if (this.field === DATA) this.collect(bytes, start, at)
-    else for (let i = start; i < at && this.name.length < MAX_NAME; i++) this.name += String.fromCharCode(bytes[i]!)
+    else this.name += textOf(bytes, 'latin1', start, Math.min(at, start + MAX_NAME_BYTES - this.name.length))
     return at
   }
 
-  private beginValue(): typeof VALUE_START {
+  private beginError(): typeof VALUE {
+    this.forget()
+    this.name = 'error'
+    this.field = DATA
+    this.hasData = true
+    return VALUE
+  }
+
+  private beginValue(): typeof VALUE_START | typeof ERROR_START {
+    if (this.field === ERROR) return ERROR_START
     if (this.field === EVENT) {
       this.name = ''
       return VALUE_START
@@ -130,25 +160,43 @@ export class EventParser {
     this.state = LINE_START
     if (state === NAME && this.matched === this.field.length) this.beginValue()
     if (state !== LINE_START) return false
-    const { name, hasData } = this
+    const { name, hasData, lent, lentStart, collected } = this
     const data =
-      this.parts.length === 1 ? this.parts[0]! : this.parts.length === 0 ? NOTHING : Buffer.concat(this.parts)
+      lent !== null ? textOf(lent, 'utf8', lentStart, lentStart + collected) : collected > 0 ? this.pending : ''
     this.forget()
-    return hasData && this.onEvent(data, name)
+    return hasData && this.onEvent(data, name, collected >= MAX_DATA_BYTES)
   }
 
   private collect(bytes: Uint8Array, start: number, end: number): void {
     const length = Math.min(end - start, MAX_DATA_BYTES - this.collected)
     if (length <= 0 || (!this.keepsData && this.name !== 'error')) return
-    this.parts.push(Buffer.from(bytes.subarray(start, start + length)))
+    if (this.collected === 0) {
+      this.lent = bytes
+      this.lentStart = start
+    } else {
+      this.copyLent()
+      this.parts.push(Buffer.from(bytes.subarray(start, start + length)))
+    }
     this.collected += length
+  }
+
+  private copyLent(): void {
+    const { lent, lentStart, collected } = this
+    if (lent !== null) this.parts.push(Buffer.from(lent.subarray(lentStart, lentStart + collected)))
+    this.lent = null
   }
 
   private forget(): void {
     this.name = ''
     this.hasData = false
     // A new array would live until the next event, and end up as garbage in the old generation.
-    this.parts.length = 0
+    if (this.parts.length > 0) this.parts.length = 0
+    this.lent = null
     this.collected = 0
   }
+}
+
+function textOf(bytes: Uint8Array, encoding: 'utf8' | 'latin1', start: number, end: number): string {
+  const buffer = bytes instanceof Buffer ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  return buffer.toString(encoding, start, end)
 }

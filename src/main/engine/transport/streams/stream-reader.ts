@@ -1,14 +1,16 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
+import type { ModelAnswer, StreamCounter } from '../../../../shared/results/counting/totals/stream-total.ts'
 import type { CompiledRequest, RequestSource, StreamPlan } from '../common/compiled-request.ts'
 import type { Failure } from '../common/failure.ts'
 import type { Holder } from '../common/holder.ts'
 import type { LaneSink } from '../common/lane.ts'
 import { DelimiterFinder, INCOMPLETE } from '../common/pattern.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
-import { EventParser, MAX_DATA_BYTES } from './event-parser.ts'
+import { EventParser, MAX_NAME_BYTES } from './event-parser.ts'
+import { beginsJson, JsonLines } from './json-lines.ts'
 import { ModelEvents } from './model-events.ts'
 
-export type StreamSink = Pick<LaneSink, 'pieceReceived' | 'answerMeasured' | 'holderFor'>
+export type StreamSink = Pick<LaneSink, 'streamCounters' | 'holderFor'>
 
 /** Undefined if no response of a lane is a stream. */
 export function streamPlans({ stream, source }: CompiledRequest): RequestSource['streamFor'] {
@@ -51,6 +53,10 @@ export class StreamReader implements ResponseReader {
     return this.#response?.holder ?? null
   }
 
+  get answer(): ModelAnswer | null {
+    return this.#response?.model.answer ?? null
+  }
+
   /** The last event has arrived, so the server is about to end the response. */
   get isEnding(): boolean {
     return this.#response?.model.isOver === true || this.failure !== null
@@ -78,6 +84,7 @@ export class StreamReader implements ResponseReader {
   }
 
   expire(timeout: Failure): Failure {
+    this.#response?.expire(performance.now())
     return this.#response?.mayBeEndless === true ? withEndlessHint(timeout) : timeout
   }
 
@@ -96,13 +103,15 @@ class StreamedResponse {
   readonly model: ModelEvents
   readonly holder: Holder | null
   readonly #plan: StreamPlan
-  readonly #sink: StreamSink
-  readonly #dueAt: number
-  readonly #n: number
-  readonly #parser: EventParser | JsonLines
+  readonly #counters: readonly StreamCounter[]
+  /** Undefined until the response has begun; null for chunks that are no JSON. */
+  #parser: EventParser | JsonLines | null | undefined
   /** Only for a text that is expected in chunks. */
   readonly #finder: DelimiterFinder | null
+  /** The name of the expected event, as the parser reports it. */
+  readonly #eventName: string | null
   #isSatisfied = false
+  #isFinished = false
   #hasHead = false
   /** An event was too large to be read to its end, where it may say that the answer is finished. */
   #hasLongEvent = false
@@ -113,24 +122,19 @@ class StreamedResponse {
 
   constructor(plan: StreamPlan, sink: StreamSink, dueAt: number, sentAt: number, n: number) {
     const { mode, expect } = plan
-    this.model = new ModelEvents(sentAt)
+    this.#counters = sink.streamCounters?.(dueAt, n) ?? []
+    this.model = new ModelEvents(sentAt, this.#counters, plan.rpcErrors)
     this.holder = (plan.isHeld && sink.holderFor?.(n)) ?? null
     this.#plan = plan
-    this.#sink = sink
-    this.#dueAt = dueAt
-    this.#n = n
     this.#previousAt = sentAt
-    this.#parser =
-      mode === 'sse'
-        ? new EventParser((data, name) => this.#event(data, name))
-        : new JsonLines((line) => this.#inspect(line, false))
     this.#finder =
       mode === 'chunks' && expect.answer === 'contains' ? new DelimiterFinder(Buffer.from(expect.text)) : null
+    this.#eventName = expect.answer === 'event' ? Buffer.from(expect.text).toString('latin1', 0, MAX_NAME_BYTES) : null
   }
 
   /** The answer of a language model has an end, however long it takes. */
   get mayBeEndless(): boolean {
-    return this.#hasHead && this.#plan.expect.answer === 'end' && this.model.firstTextMs === null
+    return this.#hasHead && this.#plan.expect.answer === 'end' && !this.model.isKnown
   }
 
   head(): boolean {
@@ -144,8 +148,9 @@ class StreamedResponse {
     this.#now = now
     this.#bytes += end - start
     if (mode === 'chunks' && begins) this.#piece()
+    if (this.#parser === undefined) this.#parser = this.#parserFor(beginsJson(bytes, start, end))
     if (isHeld) return this.#count(bytes, start, end)
-    this.#parser.push(bytes, start, end)
+    this.#parser?.push(bytes, start, end)
     if (this.#finder !== null && this.#finder.find(bytes, start, end) !== INCOMPLETE) this.#isSatisfied = true
     if (expect.answer === 'bytes') this.#isSatisfied = this.#bytes >= expect.count
     if (this.#isSatisfied) this.#finish(false)
@@ -159,91 +164,72 @@ class StreamedResponse {
     return { kind: 'eof', message: msg('streamFailure.ended') }
   }
 
+  /** The wait counts with its length. Otherwise a threshold could pass because the slowest answers failed. */
+  expire(now: number): void {
+    if (this.holder !== null || this.#isFinished) return
+    for (const counter of this.#counters) counter.recordWait(this.#pieces === 0, now - this.#previousAt)
+    if (this.#pieces === 0 || this.model.isKnown) this.model.expire(now)
+  }
+
+  /** A server may send an error, or its whole answer, as JSON in place of events. */
+  #parserFor(isJson: boolean | null): EventParser | JsonLines | null | undefined {
+    if (isJson === null) return undefined
+    if (isJson) return new JsonLines((json) => this.#inspect(json, ''))
+    return this.#plan.mode === 'sse' ? new EventParser((data, name, isCut) => this.#event(data, name, isCut)) : null
+  }
+
   /** Nobody reads the messages of a held stream. Returns true after an error event. */
   #count(bytes: Uint8Array, start: number, end: number): boolean {
-    if (this.#parser instanceof JsonLines) return false
+    if (!(this.#parser instanceof EventParser)) return false
     this.#parser.keepsData = false
     this.#parser.push(bytes, start, end)
     return this.failure !== null
   }
 
   #finish(needsWholeAnswer: boolean): void {
-    if (this.#parser instanceof JsonLines) this.#parser.endLine()
-    else if (this.model.isUnfinished) this.model.readEnd(this.#parser.pending)
-    if (needsWholeAnswer && this.model.isUnfinished && !this.#hasLongEvent)
+    if (this.#isFinished) return
+    this.#isFinished = true
+    if (this.#parser instanceof JsonLines) this.#parser.end()
+    else if (this.model.isUnfinished) this.model.readEnd(this.#parser!.pending)
+    if (needsWholeAnswer) this.#needWholeAnswer()
+    if (this.failure === null) this.model.record()
+  }
+
+  #needWholeAnswer(): void {
+    if (this.model.isUnfinished && !this.#hasLongEvent)
       this.failure ??= { kind: 'eof', message: msg('streamFailure.unfinished') }
-    const { tokens } = this.model
-    if (tokens !== null && this.failure === null)
-      this.#sink.answerMeasured?.(this.#dueAt, { firstTextMs: null, ...tokens }, this.#n)
   }
 
   #piece(): void {
     const { expect } = this.#plan
     const isFirst = this.#pieces++ === 0
     if (this.holder !== null) this.holder.message(this.#now)
-    else this.#sink.pieceReceived?.(this.#dueAt, isFirst, this.#now - this.#previousAt, this.#n)
+    else for (const counter of this.#counters) counter.recordPiece(isFirst, this.#now - this.#previousAt)
     this.#previousAt = this.#now
     if ((expect.answer === 'events' || expect.answer === 'chunks') && this.#pieces >= expect.count)
       this.#isSatisfied = true
   }
 
-  #event(data: Buffer, name: string): boolean {
+  #event(data: string, name: string, isCut: boolean): boolean {
     const isHeld = this.#isSatisfied && this.holder !== null
     this.#piece()
     if (isHeld && name !== 'error') return false
-    const text = data.toString('utf8')
-    const isCut = data.length >= MAX_DATA_BYTES
     this.#hasLongEvent ||= isCut
-    this.#inspect(text, name === 'error')
-    this.#isSatisfied ||= hasExpectedText(this.#plan, text, isCut)
+    this.#inspect(data, name)
+    if (data === '[DONE]') this.#needWholeAnswer()
+    this.#isSatisfied ||= this.#isExpected(data, name, isCut)
     return (this.#isSatisfied && this.holder === null) || this.failure !== null
   }
 
-  /** The first text is reported at once, so that it also counts if the stream times out later. */
-  #inspect(text: string, isError: boolean): void {
-    const hadText = this.model.firstTextMs !== null
-    const reason = this.model.read(text, this.#now, isError)
-    const { firstTextMs } = this.model
-    if (!hadText && firstTextMs !== null)
-      this.#sink.answerMeasured?.(this.#dueAt, { firstTextMs, tokens: null, tokensPerSecond: null }, this.#n)
-    if (reason === null) return
+  #isExpected(data: string, name: string, isCut: boolean): boolean {
+    return this.#eventName === null ? hasExpectedText(this.#plan, data, isCut) : this.#eventName === (name || 'message')
+  }
+
+  #inspect(data: string, name: string): void {
+    const message = this.model.read(data, this.#now, name === 'error')
+    if (message === null) return
     const { expect } = this.#plan
-    const isWanted = 'text' in expect && /error/i.test(expect.text) && hasExpectedText(this.#plan, text, false)
-    if (!isWanted) this.failure ??= { kind: 'check', message: msg('streamFailure.error', { reason }) }
-  }
-}
-
-const LF = 10
-const OPEN_OBJECT = 123
-
-/** Finds the lines of a response that has one JSON object per line. Any other response is ignored. */
-class JsonLines {
-  readonly #onLine: (line: string) => void
-  #isJson: boolean | null = null
-  #parts: Buffer[] = []
-  #length = 0
-
-  constructor(onLine: (line: string) => void) {
-    this.#onLine = onLine
-  }
-
-  push(bytes: Uint8Array, start: number, end: number): void {
-    if (start < end) this.#isJson ??= bytes[start] === OPEN_OBJECT
-    if (this.#isJson !== true) return
-    for (let rest = bytes.subarray(start, end); rest.length > 0;) {
-      const at = rest.indexOf(LF)
-      const part = at < 0 ? rest : rest.subarray(0, at)
-      this.#length += part.length
-      if (this.#length <= MAX_DATA_BYTES) this.#parts.push(Buffer.from(part))
-      if (at < 0) return
-      this.endLine()
-      rest = rest.subarray(at + 1)
-    }
-  }
-
-  endLine(): void {
-    if (this.#length > 0) this.#onLine(Buffer.concat(this.#parts).toString('utf8'))
-    this.#parts = []
-    this.#length = 0
+    const isWanted = 'text' in expect && /error/i.test(expect.text) && this.#isExpected(data, name, false)
+    if (!isWanted) this.failure ??= { kind: 'check', message }
   }
 }

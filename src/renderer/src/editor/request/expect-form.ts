@@ -22,6 +22,7 @@ const SAMPLES: Record<Expectation['answer'], Expectation> = {
   until: { answer: 'until', text: '\r\n' },
   bytes: { answer: 'bytes', count: 1 },
   matches: { answer: 'matches', text: '^OK' },
+  event: { answer: 'event', text: 'done' },
   events: { answer: 'events', count: 1 },
   chunks: { answer: 'chunks', count: 1 },
   end: { answer: 'end' },
@@ -32,6 +33,7 @@ const FIRST_VALUES: Partial<Record<Answer, string>> = {
   until: String.raw`\r\n`,
   bytes: '1',
   matches: '^OK',
+  event: 'done',
   events: '10',
   chunks: '10',
 }
@@ -80,6 +82,7 @@ export function expectText({ answer, value }: ExpectFields): string {
       return `until ${isEscaped(value) ? `"${value}"` : JSON.stringify(value)}`
     case 'contains':
     case 'matches':
+    case 'event':
       return `${answer} ${JSON.stringify(value)}`
   }
 }

@@ -316,7 +316,7 @@ export class RunFigures {
         ...times,
         ...(this.ended || this.load.isSteady ? { percentiles: percentileGrid(response) } : {}),
         ...statuses,
-        ...(step.stream?.held && { stream: step.stream.result(this.#seconds) }),
+        ...(step.stream && { stream: step.stream.result(this.#seconds) }),
       }
     })
   }
@@ -332,7 +332,7 @@ export class RunFigures {
       failed,
       responseTime: distributionOf(this.time('response')),
       serviceTime: distributionOf(this.time('service')),
-      ...(stream?.held && { stream }),
+      ...(stream && { stream }),
     })
   }
 

@@ -125,7 +125,9 @@ function streamWithoutDelay(total: StreamTotal | null | undefined, delays: Histo
   const { stream } = streamFigures(total)
   if (stream === undefined) return {}
   const stat: typeof stream.stat = (name, which) =>
-    name === 'firstChunk' || name === 'firstText' ? lowestMs(total![name], which, delays, 0) : stream.stat(name, which)
+    name === 'firstChunk' || name === 'firstText'
+      ? lowestMs(total!.valuesOf(name), which, delays, 0)
+      : stream.stat(name, which)
   return { stream: { ...stream, stat } }
 }
 

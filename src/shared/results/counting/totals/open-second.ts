@@ -8,6 +8,8 @@ import { addSteps, encodedSteps, newStepTotal, readSteps, type StepTotal, clearS
 import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT, type HeldPoint, type Point, type StepPoint } from '../../summary.ts'
 import { addCounts, addStatuses, noCounts, type Counts } from './tally-total.ts'
 import { answeredIn, unansweredField } from './answers.ts'
+import { answersOfPoint, withAnswers } from './answer-points.ts'
+import type { StreamTotal } from './stream-total.ts'
 import { heldIn, heldTogether } from './held-points.ts'
 import { addCharted, metricsOfPoint } from './metric-points.ts'
 import { MetricTotals } from './metric-totals.ts'
@@ -17,7 +19,7 @@ import { joinTimings, timingsIn, timingsOfPoint } from './server-timings.ts'
 import type { ServerTimingPoint } from '../../tracing.ts'
 
 /** A closed second: the point for the charts, and the histograms for the results of the last few seconds. */
-export interface MergedSecond extends SavedTimes, Pick<Tally, 'metrics'> {
+export interface MergedSecond extends SavedTimes, Pick<Tally, 'metrics' | 'stream'> {
   point: Point
 }
 
@@ -44,7 +46,7 @@ interface SavedTimes {
 }
 
 /** Saved form: plain data except for byte arrays. */
-export interface SavedSecond extends SavedTimes, Pick<Tally, 'metrics'> {
+export interface SavedSecond extends SavedTimes, Pick<Tally, 'metrics' | 'stream'> {
   counts: Counts
   due: number
   /** Only the answered iterations. */
@@ -92,6 +94,7 @@ export class OpenSecond {
   #generators: Generators = { inFlight: 0, queued: 0, connections: 0, cpuPercent: 0, loopLagMs: 0, problems: [] }
   #serverTiming: ServerTimingPoint[] = []
   #held: HeldPoint | undefined
+  #answers: StreamTotal | undefined
   #due = 0
   #answered = 0
   #answeredInWarmup = 0
@@ -133,6 +136,7 @@ export class OpenSecond {
       this.#count(part)
       addCharted(this.#metrics, part)
       if (part.stream?.held !== undefined) this.#held = heldTogether([this.#held, heldIn(part)]).held
+      this.#answers = withAnswers(this.#answers, part.stream)
       if (part.tracing !== undefined)
         this.#serverTiming = joinTimings([...this.#serverTiming, ...timingsIn(part.tracing)])
       this.#addSteps(part.steps, names.placesOf(part).steps)
@@ -167,12 +171,13 @@ export class OpenSecond {
       ...timingsOfPoint(this.#serverTiming),
       ...metricsOfPoint(this.#metrics),
       ...(this.#held && { held: this.#held }),
+      ...answersOfPoint(this.#answers),
       ...(this.#steps === 0 && !this.#isScript
         ? {}
         : { requests: this.#counts.requests, ...stepsOfPoint(this.#ownSteps) }),
     }
     Object.assign(point, unansweredField(point, this.#answered + this.#answeredInWarmup))
-    return { point, ...encoded(this.times), ...this.#metrics.encoded() }
+    return { point, ...encoded(this.times), ...this.#metrics.encoded(), ...this.#encodedAnswers }
   }
 
   save(): SavedSecond {
@@ -188,6 +193,7 @@ export class OpenSecond {
       nodes: mostRelevant(this.#nodes),
       ...(this.#isScript ? { isScript: true } : {}),
       ...encodedSteps(this.#ownSteps),
+      ...this.#encodedAnswers,
       ...this.#metrics.encoded(),
       ...(this.#serverTiming.length === 0 ? {} : { serverTiming: this.#serverTiming }),
       ...(this.#held && { held: this.#held }),
@@ -202,6 +208,7 @@ export class OpenSecond {
     second.#due = saved.due
     second.#metrics.addAll(saved)
     second.#held = saved.held
+    second.#answers = withAnswers(undefined, saved.stream)
     second.#serverTiming = saved.serverTiming ?? []
     second.#answered = saved.completed
     second.#answeredInWarmup = saved.answeredInWarmup ?? 0
@@ -209,6 +216,10 @@ export class OpenSecond {
     second.#nodes.push(...saved.nodes)
     second.#addSteps(saved.steps)
     return second
+  }
+
+  get #encodedAnswers(): Pick<Tally, 'stream'> {
+    return this.#answers === undefined ? {} : { stream: this.#answers.encode() }
   }
 
   get #ownSteps(): StepTotal[] {
@@ -272,12 +283,13 @@ function stepsOfPoint(totals: readonly StepTotal[]): Pick<Point, 'steps' | 'more
   return later.length === 0 ? { steps } : { steps, moreSteps: writeSteps(later, MAX_STEPS_PER_POINT) }
 }
 
-function stepPointOf({ requests, failed, response, service }: StepTotal): StepPoint {
+function stepPointOf({ requests, failed, response, service, stream }: StepTotal): StepPoint {
   return {
     completed: requests,
     failed,
     ...percentilesOf(response),
     serviceP99: shownMs(service, 99),
+    ...answersOfPoint(stream),
     heat: heatOf(response),
   }
 }

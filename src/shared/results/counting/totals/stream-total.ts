@@ -1,27 +1,61 @@
 import { roundedRate } from '../../../format.ts'
 import type { StreamDistribution } from '../../../task/thresholds/stream-threshold.ts'
-import type { StepFigures } from '../../../task/thresholds/threshold.ts'
+import type { Stat, StepFigures } from '../../../task/thresholds/threshold.ts'
 import { Histogram, readCells, type Cells } from '../../histogram.ts'
 import type { HeldTally, StreamTally } from '../../sample.ts'
-import type { StreamResult } from '../../summary.ts'
+import type { StreamResult, TokenLength } from '../../summary.ts'
 import { distributionOf, shownMs, statMs } from './time-figures.ts'
 
-const HISTOGRAMS: readonly StreamDistribution[] = ['firstChunk', 'gap', 'firstText', 'tokensPerSecond']
+/** A tally has these only if they are not empty. */
+const OF_MODELS = [
+  'firstText',
+  'silence',
+  'tokenGap',
+  'textGap',
+  'tokensPerSecond',
+  'answerLength',
+  'promptLength',
+] as const
+const HISTOGRAMS = ['firstChunk', 'gap', ...OF_MODELS] as const
+const TOKEN_COUNTS = ['tokens', 'promptTokens', 'cachedTokens', 'arrivedTokens'] as const
 
-/** The measurements of one answer of a language model. Null: the stream did not contain it. */
+type TokenCounts = Partial<Record<(typeof TOKEN_COUNTS)[number], number | null>>
+
+/** The figures of one answer of a language model. Times are in ms. Null: the stream did not tell. */
 export interface ModelAnswer {
-  /** From the actual send to the first generated text. */
-  firstTextMs: number | null
-  tokens: number | null
+  /** From the actual send to the first generated text (TTFT). */
+  firstText: number | null
+  /** The mean time between its tokens (ITL). */
+  tokenGap: number | null
+  /** The longest wait between two events with text. */
+  textGap: number | null
   tokensPerSecond: number | null
+  /** With those of reasoning. */
+  tokens: number | null
+  /** With the cached ones. */
+  promptTokens: number | null
+  cachedTokens: number | null
+}
+
+/** Receives what is measured of a response while it is streamed. Times are in ms. */
+export interface StreamCounter {
+  /** An event, a chunk or a message has arrived, `ms` after the send or after the one before. */
+  recordPiece(first: boolean, ms: number): void
+  /** A timeout has ended the wait for such a piece. */
+  recordWait(first: boolean, ms: number): void
+  /** The same two for the events with generated text. */
+  recordText(first: boolean, ms: number): void
+  recordTextWait(first: boolean, ms: number): void
+  /** An answer has ended. @param texts how many of its tokens {@link recordText} has counted. */
+  recordAnswer(answer: ModelAnswer, texts: number): void
 }
 
 /** A stream tally with decoded histograms. */
 export interface ReadStream {
   chunks: number
-  tokens: number | null
+  counts: TokenCounts
   held: HeldTally | null
-  cells: (readonly [StreamDistribution, Cells])[]
+  cells: (readonly [(typeof HISTOGRAMS)[number], Cells])[]
 }
 
 /** Throws AppError `bad-input` for a damaged histogram. */
@@ -29,14 +63,17 @@ export function readStream(tally: StreamTally): ReadStream {
   const cells = HISTOGRAMS.flatMap((name) =>
     tally[name] === undefined ? [] : [[name, readCells(tally[name])] as const],
   )
-  return { chunks: tally.chunks, tokens: tally.tokens ?? null, held: tally.held ?? null, cells }
+  return { chunks: tally.chunks, counts: tally, held: tally.held ?? null, cells }
 }
 
-/** The measurements of streamed responses. Histograms hold thousandths: of a millisecond, or of a token per second. */
-export class StreamTotal {
+/** The measurements of streamed responses. Histograms hold thousandths: of a millisecond, a token or a token per second. */
+export class StreamTotal implements StreamCounter {
   chunks = 0
-  /** Null until a response reports its tokens. */
+  /** Each count of tokens is null until a response reports it. See {@link StreamTally}. */
   tokens: number | null = null
+  promptTokens: number | null = null
+  cachedTokens: number | null = null
+  arrivedTokens: number | null = null
   /** Null unless users hold connections. `open` means something only in the total of a single second. */
   held: HeldTally | null = null
   /** Only in the total of a run, where `OpenConnections` sets them. They are neither merged nor encoded. */
@@ -45,22 +82,52 @@ export class StreamTotal {
   readonly firstChunk = new Histogram('sparse')
   readonly gap = new Histogram('sparse')
   readonly firstText = new Histogram('sparse')
+  readonly silence = new Histogram('sparse')
+  readonly tokenGap = new Histogram('sparse')
+  readonly textGap = new Histogram('sparse')
   readonly tokensPerSecond = new Histogram('sparse')
+  readonly answerLength = new Histogram('sparse')
+  readonly promptLength = new Histogram('sparse')
 
   recordPiece(first: boolean, ms: number): void {
     this.chunks++
-    if (first) this.firstChunk.record(thousandths(ms))
-    else this.recordGap(ms)
+    this.recordWait(first, ms)
+  }
+
+  recordWait(first: boolean, ms: number): void {
+    ;(first ? this.firstChunk : this.gap).record(thousandths(ms))
   }
 
   recordGap(ms: number): void {
-    this.gap.record(thousandths(ms))
+    this.recordWait(false, ms)
   }
 
-  recordAnswer({ firstTextMs, tokens, tokensPerSecond }: ModelAnswer): void {
-    if (firstTextMs !== null) this.firstText.record(thousandths(firstTextMs))
+  recordText(first: boolean, ms: number): void {
+    this.arrivedTokens = (this.arrivedTokens ?? 0) + 1
+    ;(first ? this.firstText : this.textGap).record(thousandths(ms))
+  }
+
+  recordTextWait(first: boolean, ms: number): void {
+    ;(first ? this.silence : this.textGap).record(thousandths(ms))
+  }
+
+  /** The values of a figure. Silent responses have waited for a first text if others show that a model answers. */
+  valuesOf(name: StreamDistribution): Histogram {
+    if (name !== 'firstText' || this.silence.count === 0 || this.arrivedTokens === null) return this[name]
+    const all = new Histogram('sparse')
+    all.merge(this.firstText)
+    all.merge(this.silence)
+    return all
+  }
+
+  recordAnswer(answer: ModelAnswer, texts: number): void {
+    const { tokenGap, tokensPerSecond, tokens, promptTokens } = answer
+    if (tokenGap !== null) this.tokenGap.record(thousandths(tokenGap))
     if (tokensPerSecond !== null) this.tokensPerSecond.record(thousandths(tokensPerSecond))
-    this.#addTokens(tokens)
+    if (tokens !== null) this.answerLength.record(thousandths(tokens))
+    if (promptTokens !== null) this.promptLength.record(thousandths(promptTokens))
+    this.#addTokens(answer)
+    this.arrivedTokens = (this.arrivedTokens ?? 0) + Math.max(0, (tokens ?? 0) - texts)
   }
 
   recordHeld(what: 'opened' | 'lost' | 'open', count = 1): void {
@@ -78,60 +145,65 @@ export class StreamTotal {
     this.fromWarmup = fromWarmup
   }
 
-  add({ chunks, tokens, held, cells }: ReadStream): void {
+  add({ chunks, counts, held, cells }: ReadStream): void {
     this.chunks += chunks
     this.#addHeld(held)
-    this.#addTokens(tokens)
+    this.#addTokens(counts)
     for (const [name, one] of cells) this[name].mergeCells(one)
   }
 
   merge(other: StreamTotal): void {
     this.chunks += other.chunks
-    this.#addTokens(other.tokens)
+    this.#addTokens(other)
     this.#addHeld(other.held)
     for (const name of HISTOGRAMS) this[name].merge(other[name])
   }
 
   encode(): StreamTally {
-    const { chunks, tokens, firstChunk, gap, firstText, tokensPerSecond } = this
-    return {
-      chunks,
-      firstChunk: firstChunk.encode(),
-      gap: gap.encode(),
-      ...(firstText.count === 0 ? {} : { firstText: firstText.encode() }),
-      ...(tokens === null ? {} : { tokens, tokensPerSecond: tokensPerSecond.encode() }),
-      ...(this.held === null ? {} : { held: { ...this.held } }),
-    }
+    const tally: StreamTally = { chunks: this.chunks, firstChunk: this.firstChunk.encode(), gap: this.gap.encode() }
+    for (const name of OF_MODELS) if (this[name].count > 0) tally[name] = this[name].encode()
+    for (const name of TOKEN_COUNTS) if (this[name] !== null) tally[name] = this[name]
+    if (this.held !== null) tally.held = { ...this.held }
+    return tally
   }
 
   /** Returns the measurements and clears them. */
   drain(): StreamTally {
     const tally = this.encode()
     this.chunks = 0
-    this.tokens = this.held = null
+    this.held = null
+    for (const name of TOKEN_COUNTS) this[name] = null
     for (const name of HISTOGRAMS) this[name].clear()
     return tally
   }
 
   /** @param seconds the duration of the run, without its warm-up. */
   result(seconds: number): StreamResult {
-    const { chunks, tokens, firstChunk, gap, firstText, tokensPerSecond: speed, held, mostOpen, fromWarmup } = this
-    const messagesPerSecond = seconds > 0 ? roundedRate(chunks / seconds) : 0
+    const { chunks, tokens, promptTokens, cachedTokens, tokenGap, textGap, held, mostOpen, fromWarmup } = this
+    const firstText = this.valuesOf('firstText')
+    const { tokensPerSecond: speed, answerLength, promptLength } = this
+    const rateOf = (count: number): number => (seconds > 0 ? roundedRate(count / seconds) : 0)
     const { min, p50, mean, max } = distributionOf(speed)
     return {
       chunks,
-      firstChunk: distributionOf(firstChunk),
-      gap: distributionOf(gap),
-      ...(firstText.count === 0 ? {} : { firstText: distributionOf(firstText), answers: firstText.count }),
-      ...(tokens === null ? {} : { tokens }),
-      ...(speed.count === 0 ? {} : { tokensPerSecond: { min, p5: shownMs(speed, 5), p50, mean, max } }),
+      firstChunk: distributionOf(this.firstChunk),
+      gap: distributionOf(this.gap),
+      ...(firstText.count > 0 && { firstText: distributionOf(firstText), answers: firstText.count }),
+      ...(tokenGap.count > 0 && { tokenGap: distributionOf(tokenGap) }),
+      ...(textGap.count > 0 && { textGap: distributionOf(textGap) }),
+      ...(speed.count > 0 && { tokensPerSecond: { min, p5: shownMs(speed, 5), p50, mean, max } }),
+      ...(tokens !== null && { tokens, tokenRate: rateOf(tokens) }),
+      ...(promptTokens !== null && { promptTokens, promptTokenRate: rateOf(promptTokens) }),
+      ...(cachedTokens !== null && { cachedTokens }),
+      ...(answerLength.count > 0 && { answerLength: lengthOf(answerLength) }),
+      ...(promptLength.count > 0 && { promptLength: lengthOf(promptLength) }),
       ...(held && {
         held: {
           opened: held.opened,
           ...(fromWarmup > 0 && { fromWarmup }),
           lost: held.lost,
           mostOpen,
-          messagesPerSecond,
+          messagesPerSecond: rateOf(chunks),
         },
       }),
     }
@@ -142,17 +214,25 @@ export class StreamTotal {
     if (held?.most !== undefined) this.noteOpen(held.most)
   }
 
-  #addTokens(tokens: number | null): void {
-    if (tokens !== null) this.tokens = (this.tokens ?? 0) + tokens
+  #addTokens(counts: TokenCounts): void {
+    for (const name of TOKEN_COUNTS) if (counts[name] != null) this[name] = (this[name] ?? 0) + counts[name]
   }
 }
 
 /** The values for thresholds; nothing if no response was streamed. */
 export function streamFigures(total: StreamTotal | null | undefined): Pick<StepFigures, 'stream'> {
   if (total == null) return {}
-  const { chunks, tokens, held, mostOpen } = total
+  const { chunks, tokens, promptTokens, held, mostOpen } = total
   const ofHeld = { open: held && mostOpen, lost: held && held.lost }
-  return { stream: { chunks, tokens, ...ofHeld, stat: (name, stat) => statMs(total[name], stat) } }
+  return {
+    stream: { chunks, tokens, promptTokens, ...ofHeld, stat: (name, stat) => statMs(total.valuesOf(name), stat) },
+  }
+}
+
+function lengthOf(lengths: Histogram): TokenLength {
+  const whole = (stat: Stat): number => Math.round(statMs(lengths, stat)!)
+  const mean = Math.round(10 * statMs(lengths, 'mean')!) / 10
+  return { min: whole('min'), p50: whole(50), mean, p95: whole(95), max: whole('max') }
 }
 
 function thousandths(value: number): number {

@@ -48,6 +48,12 @@ describe('extractors', () => {
     ['$.a as string', '{"a":null}', 'null'],
     ['$.a as string', '{}', null],
     ['$.a joined', '{"a":[1,2]}', '1,2'],
+    [
+      '$.a all joined',
+      'data: {"a":null}\n\ndata: {"a":"Hi"}\n\ndata: {}\n\ndata: {"a":" you"}\n\ndata: [DONE]\n\n',
+      'Hi you',
+    ],
+    ['$.a[*] all joined', '{"a":[null]}', null],
     ['$.a joined or "none"', '{"a":null}', 'none'],
     ['body "id=(\\d+)"', 'a id=17 id=18', '17'],
     ['body "id=\\d+"', 'a id=17', 'id=17'],

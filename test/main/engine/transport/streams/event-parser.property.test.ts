@@ -4,7 +4,7 @@ import { EventParser } from '../../../../../src/main/engine/transport/streams/ev
 
 function eventsOf(text: string, cuts: number[] = []): string[] {
   const events: string[] = []
-  const parser = new EventParser((data) => (events.push(data.toString('utf8')), false))
+  const parser = new EventParser((data) => (events.push(data), false))
   const bytes = Buffer.from(text, 'utf8')
   const places = [0, ...[...new Set(cuts.map((cut) => cut % (bytes.length + 1)))].sort((a, b) => a - b), bytes.length]
   for (let i = 1; i < places.length; i++) parser.push(bytes, places[i - 1]!, places[i]!)
@@ -62,7 +62,7 @@ describe('EventParser', () => {
 
   it('reads no events after the one that was expected', () => {
     const events: string[] = []
-    const parser = new EventParser((data) => events.push(data.toString()) === 2)
+    const parser = new EventParser((data) => events.push(data) === 2)
     parser.push(Buffer.from('data: a\n\ndata: b\n\ndata: c\n\n'), 0, 27)
     expect(events).toEqual(['a', 'b'])
   })

@@ -51,8 +51,11 @@ describe('a model that makes 100 tokens per second, 200 of reasoning and then 51
     ['there is only a summary', 1900, responses('reasoning_summary_text'), {}, responsesEnd],
   ])('has that speed if %s', (_, reasoningAt, ...events) => {
     const model = new ModelEvents(0)
-    for (const [index, at] of [reasoningAt, 2010, 2510].entries()) model.read(JSON.stringify(events[index]), at)
-    expect(model.tokens).toEqual({ tokens: 251, tokensPerSecond: 100 })
+    const [reasoning, answer, end] = events.map((event) => JSON.stringify(event))
+    model.read(reasoning!, reasoningAt)
+    for (const at of [2010, 2510]) model.read(answer!, at)
+    model.read(end!, 2510)
+    expect(model.answer).toMatchObject({ tokens: 251, tokensPerSecond: 100 })
   })
 })
 
@@ -80,7 +83,6 @@ describe('the end of an answer', () => {
     ['response.incomplete', response, sse({ type: 'response.incomplete' })],
     ['a last event without its empty line', response, 'data: {"type":"response.completed"}'],
     ['a finish reason', chunks, sse(chat({}, 'stop'), chat({}))],
-    ['[DONE]', chunks, sse('[DONE]')],
     ["Gemini's finish reason", sse(gemini({ text: 'Hi' })), sse(gemini({}, { finishReason: 'STOP' }))],
     ['a very long last event', sse(gemini({ text: 'Hi' })), sse(gemini({ text: long }, { finishReason: 'STOP' }))],
   ])('is marked by %s, and missed without it', (_, start, end) => {

@@ -3,6 +3,7 @@ import { createServer as createHttp2Server } from 'node:http2'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { ModelEvents } from '../../../../../src/main/engine/transport/streams/model-events.ts'
+import { english } from '../../../../../src/shared/messages/message.ts'
 import { TallyTotal } from '../../../../../src/shared/results/counting/totals/tally-total.ts'
 import { figuresOf } from '../../../../../src/shared/results/counting/figures/threshold-watch.ts'
 import { parseThreshold } from '../../../../../src/shared/task/thresholds/threshold-parser.ts'
@@ -46,12 +47,12 @@ const CHAT = [...ANSWERS['OpenAI chat'].map((event) => JSON.stringify(event)), '
 
 test.for(Object.entries(ANSWERS))('measures the first text and the tokens of %s', ([, events]) => {
   const model = new ModelEvents(1000)
-  expect(events.map((event, i) => model.read(JSON.stringify(event), [1064, 3000, 3500][i]!))).toEqual([
-    null,
-    null,
-    null,
-  ])
-  expect([model.firstTextMs, model.tokens]).toEqual([2000, { tokens: 21, tokensPerSecond: 40 }])
+  const [start, text, end] = events
+  const errors = [start, text, text, end].map((event, i) =>
+    model.read(JSON.stringify(event), [1064, 3000, 3500, 3600][i]!),
+  )
+  expect(errors).toEqual([null, null, null, null])
+  expect(model.answer).toMatchObject({ firstText: 2000, tokens: 21, tokenGap: 25, tokensPerSecond: 40 })
 })
 
 test.for([
@@ -61,7 +62,8 @@ test.for([
   ['{"job":7,"error":"disk full"}', null],
   ['{"error":null}', null],
 ] as const)('the error in %s is %s', ([data, reason]) => {
-  expect(new ModelEvents(0).read(data, 1)).toBe(reason)
+  const error = new ModelEvents(0).read(data, 1)
+  expect(error && english(error)).toBe(reason && `error event in the stream: ${reason}`)
 })
 
 test.for([
@@ -83,7 +85,9 @@ test.for([
   total.stream = new StreamTotal()
   total.stream.recordPiece(true, 64)
   total.stream.recordPiece(false, 1936)
-  total.stream.recordAnswer({ firstTextMs: 2000, tokens: 20, tokensPerSecond: 38 })
+  total.stream.recordText(true, 2000)
+  const unknown = { firstText: null, tokenGap: null, textGap: null, promptTokens: null, cachedTokens: null }
+  total.stream.recordAnswer({ ...unknown, tokens: 20, tokensPerSecond: 38 }, 1)
   expect(judge(parsed.threshold, figuresOf(TallyTotal.restore(total.save()), rates))).toMatchObject({
     ok,
     value: expect.any(Number),
@@ -139,7 +143,7 @@ describe.for(['http1', 'http2'])('over %s', (protocol) => {
 
   test('the example of the manual streams after a login', async () => {
     const { url, ports, seen } = await serve(CHAT)
-    const { aggregate } = await runFlow({ ...manualExample('protocols.md', 'stream.firstText', url), ...base })
+    const { aggregate } = await runFlow({ ...manualExample('language-models.md', 'stream.firstText', url), ...base })
     expect(aggregate.stream()).toMatchObject({ chunks: 16, tokens: 84, firstText: { unit: 'ms' } })
     expect(aggregate.thresholds().map(({ value }) => typeof value)).toEqual(['number', 'number'])
     expect(seen.slice(1, 3)).toEqual(['/v1/chat Bearer t1', '/answers/c7 undefined'])

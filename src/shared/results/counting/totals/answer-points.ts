@@ -1,0 +1,33 @@
+import type { StreamTally } from '../../sample.ts'
+import type { Point } from '../../summary.ts'
+import { readStream, StreamTotal } from './stream-total.ts'
+import { shownMs } from './time-figures.ts'
+
+const NO_TIMES = new Uint8Array(0)
+
+/** Adds what a point needs of the tally of a language model. Other streams leave the total as it is. */
+export function withAnswers(total: StreamTotal | undefined, tally: StreamTally | undefined): StreamTotal | undefined {
+  if (tally === undefined || (tally.arrivedTokens ?? tally.silence) === undefined) return total
+  const sum = total ?? new StreamTotal()
+  // These have a value for each event, so they are by far the largest.
+  sum.add(readStream({ ...tally, gap: NO_TIMES, textGap: NO_TIMES }))
+  return sum
+}
+
+/** The answers of one second; nothing if no language model has sent any. */
+export function answersOfPoint(total: StreamTotal | undefined): Pick<Point, 'answers'> {
+  if (total?.arrivedTokens == null) return {}
+  const { arrivedTokens, promptTokens, tokenGap, tokensPerSecond } = total
+  const firstText = total.valuesOf('firstText')
+  return {
+    answers: {
+      tokens: arrivedTokens,
+      promptTokens: promptTokens ?? 0,
+      firstTextP50: shownMs(firstText, 50),
+      firstTextP95: shownMs(firstText, 95),
+      tokenGapP50: shownMs(tokenGap, 50),
+      tokenGapP95: shownMs(tokenGap, 95),
+      speedP50: shownMs(tokensPerSecond, 50),
+    },
+  }
+}
