@@ -60,6 +60,7 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
   'protocols.md': ['request.url', 'request.send', 'request.sendBase64', 'request.sendHex'],
   'protocols.md#http11-and-http2': ['transport.protocol'],
   'protocols.md#grpc': ['request.message', 'request.proto', 'request.protoPath', 'request.descriptor'],
+  'protocols.md#client-and-two-way-streams': ['request.messagePause'],
   'protocols.md#streamed-responses': ['request.stream'],
   'protocols.md#when-an-iteration-ends-expect': ['request.expect'],
   'websocket-steps.md': ['request.close'],

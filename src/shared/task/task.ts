@@ -140,6 +140,8 @@ export interface RequestSpec {
   close?: boolean
   /** Over `grpc:` and `grpcs:`: the message as JSON text; default: an empty message. `headers` are sent as metadata. */
   message?: string
+  /** For a method that accepts a stream, whose `message` can be a list: the time between two of its messages. */
+  messagePause?: string
   /** Name of the .proto file from which {@link descriptor} was compiled. */
   proto?: string
   /** Definition of the service: a FileDescriptorSet in base64. Without it, the server is queried through reflection. */

@@ -222,8 +222,8 @@ describe.concurrent('gRPC lane with a grpc-js server', () => {
       message: 'The service shop.v1.Cart has no method Wach.',
       hint: 'Did you mean "Watch"?',
     })
-    expect(await refusal('Upload', { descriptor })).toMatchObject({
-      message: 'shop.v1.Cart/Upload expects a stream of messages.',
+    expect(await refusal('Add', { descriptor, message: '[{}]' })).toMatchObject({
+      message: 'Add accepts only one message.',
     })
     expect(await refusal('Add', { descriptor, message: '{"skew":1}' })).toMatchObject({
       message: expect.stringContaining('no field "skew"'),

@@ -155,7 +155,9 @@ describe('a .proto file', () => {
   it('can be given as text, with its imports in any order, and its methods are listed', async () => {
     const money = { name: 'money.proto', text: MONEY }
     const shop = { name: 'shop.proto', text: SHOP }
-    expect((await readProtoFiles([money, shop])).methods).toEqual(['shop.v1.Cart/Add', 'shop.v1.Cart/Watch'])
+    expect((await readProtoFiles([money, shop])).methods).toEqual(
+      ['Add', 'Watch', 'Upload'].map((name) => `shop.v1.Cart/${name}`),
+    )
     const read = await readProtoFiles([shop, money])
     expect(
       new Schema(Buffer.from(read.descriptor, 'base64')).message('.shop.v1.Item')?.byName.get('total')?.message?.name,

@@ -298,7 +298,7 @@ export const EVERY_FIELD: Record<string, object> = {
   text: { load: { stages: [{ duration: '5s', users: 9 }] }, request: { url: 'tcp://shop.test:1', send: 'PING\r\n' } },
   hex: { load: { users: 2, iterationsPerUser: 3 }, request: { url: 'tcp://shop.test:1', sendHex: '0d0a' } },
   base64: { load, request: { url: 'ws://shop.test/', sendBase64: 'AAAA' } },
-  grpc: { load, request: call },
+  grpc: { load, request: { ...call, message: '[{},{}]', messagePause: '1s' } },
   script: {
     script,
     monitors,

@@ -3,7 +3,7 @@ import { AppError, problem } from '../../../shared/errors.ts'
 import { readProtoTexts } from '../../proto/read-proto.ts'
 import { Schema } from '../../proto/schema.ts'
 
-/** Compiles .proto files and lists the methods that a task can call. Throws AppError `bad-input`. */
+/** Compiles .proto files and lists their methods. Throws AppError `bad-input`. */
 export async function readProtoFiles(
   files: readonly { name: string; text: string }[],
 ): Promise<{ descriptor: string; methods: string[] }> {
@@ -15,13 +15,11 @@ export async function readProtoFiles(
     })
   const schema = new Schema(Buffer.from(read.descriptor, 'base64'))
   const methods = schema.services.flatMap((service) =>
-    (schema.methodsOf(service) ?? [])
-      .filter((name) => !schema.method(service, name).streamsRequests)
-      .map((name) => `${service}/${name}`),
+    (schema.methodsOf(service) ?? []).map((name) => `${service}/${name}`),
   )
   if (methods.length > 0) return { descriptor: read.descriptor, methods }
-  throw new AppError('bad-input', msg('proto.noUnaryMethod'), {
+  throw new AppError('bad-input', msg('proto.noMethod'), {
     hint: msg('proto.chooseService'),
-    problems: [problem('request.proto', msg('proto.noUnaryMethod'), msg('proto.chooseService'))],
+    problems: [problem('request.proto', msg('proto.noMethod'), msg('proto.chooseService'))],
   })
 }

@@ -1,7 +1,6 @@
-import { parseExactly } from '../../../shared/long-numbers.ts'
 import { messageOfField, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
-import { parseDuration } from '../../../shared/duration.ts'
+import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { inputError, problem, errorReason } from '../../../shared/errors.ts'
 import type { AppError } from '../../../shared/errors.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
@@ -12,16 +11,15 @@ import type { RequestSpec } from '../../../shared/task/task.ts'
 import { hasVariables, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { decodeMessage } from '../../proto/decode-message.ts'
-import { MessageEncoder } from '../../proto/encode-message.ts'
 import { MessageError } from '../../proto/encode-scalar.ts'
-import { PREFIX_BYTES, writePrefix } from '../../proto/grpc-prefix.ts'
+import { PREFIX_BYTES } from '../../proto/grpc-prefix.ts'
 import type { MessageType, Method } from '../../proto/schema.ts'
 import { Schema, SchemaError } from '../../proto/schema.ts'
 import { WireError } from '../../proto/wire.ts'
-import type { CompiledRequest, GrpcCall, RequestSource } from '../transport/common/compiled-request.ts'
+import type { CompiledRequest, GrpcCall, Pacing, RequestSource } from '../transport/common/compiled-request.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
 import { connectionOf } from './destination.ts'
-import { checkOutline } from './grpc-outline.ts'
+import { CallEncoder, outlineOf } from './grpc-encoder.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
@@ -42,7 +40,7 @@ export function compileGrpc(
   leftOut: readonly (string | null)[],
 ): CompiledRequest {
   const { schema, method } = methodOf(spec.request)
-  const encoder = new MessageEncoder(method.input, schema)
+  const encoder = new CallEncoder(method, schema)
   const text = spec.request.message ?? EMPTY
   const marked = markVariables({ ...withoutMessage(spec.request), body: text }, spec.auth)
   const call: EncodingCall = {
@@ -50,6 +48,8 @@ export function compileGrpc(
     show: (message) => shown(message, method.output, schema),
     encode: (json) => encoded(json, encoder),
   }
+  const pacing = pacingOf(spec, method)
+  if (pacing !== null) call.pacing = pacing
   if (mayExceedDeadline(spec)) call.mayExceedDeadline = true
   const streamField = (['hold', 'expect'] as const).find((field) => spec.request[field] !== undefined)
   if (streamField !== undefined && !call.streams) {
@@ -57,7 +57,7 @@ export function compileGrpc(
     throw badInput(`request.${streamField}`, message, holdMsg('hint.remove'))
   }
   const json = Buffer.from(text, 'utf8')
-  const constant = hasVariables(text) ? null : parsed(() => bytesOf(json, encoder))
+  const constant = hasVariables(text) ? null : parsed(() => encoder.encode(json))
   if (marked === null) return { ...frameOf(spec, spec.request.headers), body: constant, json, grpc: call }
   for (const name of leftOut) if (name !== null) delete marked.request.headers[name]
   const frame = { ...frameOf(spec, marked.request.headers), json, grpc: call }
@@ -65,9 +65,30 @@ export function compileGrpc(
   const isKnown =
     sources.step === undefined &&
     variablesOf(text).every((one) => one.kind !== 'step' && (one.kind !== 'data' || sources.data.has(one.data)))
-  if (constant === null) parsed(() => (isKnown ? bytesOf(template.bodyFor(1), encoder) : checkOutline(text, encoder)))
+  if (constant === null) parsed(() => (isKnown ? encoder.encode(template.bodyFor(1)) : encoder.checkOutline(text)))
   const source = new GrpcSource({ ...frame, body: constant }, template)
   return { ...frame, body: constant ?? Buffer.alloc(PREFIX_BYTES), source }
+}
+
+/** Null if all messages are sent at once, and the request ends with them. Throws AppError `bad-input`. */
+function pacingOf({ request, transport }: Workload, method: Method): Pacing | null {
+  const { message = EMPTY, messagePause, expect = 'end', hold } = request
+  const list = outlineOf(message)
+  if (!method.streamsRequests) {
+    // The JSON of these types can be a list.
+    const isList = Array.isArray(list) && !/^\.?google\.protobuf\.(?:List)?Value$/.test(method.input.name)
+    if (!isList && messagePause === undefined) return null
+    const path = isList ? 'request.message' : 'request.messagePause'
+    throw badInput(path, msg('grpc.oneMessage', { method: method.name }), msg('grpc.writeOne'))
+  }
+  const pauseMs = parseDuration(messagePause ?? '') ?? 0
+  const totalMs = Array.isArray(list) ? pauseMs * (list.length - 1) : 0
+  if (hold === undefined && totalMs >= parseDuration(transport.timeout)!) {
+    const problem = msg('grpc.pausesTooLong', { time: formatDuration(totalMs), timeout: transport.timeout })
+    throw badInput('request.messagePause', problem, msg('grpc.raiseTimeout'))
+  }
+  const staysOpen = hold !== undefined || expect !== 'end'
+  return staysOpen || pauseMs > 0 ? { pauseMs, staysOpen } : null
 }
 
 function mayExceedDeadline({ checks }: Workload): boolean {
@@ -128,16 +149,10 @@ class GrpcSource implements RequestSource {
   }
 }
 
-/** Encodes a message, uncompressed, with its gRPC length prefix. */
-function bytesOf(json: Buffer, encoder: MessageEncoder): Buffer {
-  // The JSON mapping of Protocol Buffers accepts numbers as strings, so long numbers keep all their digits.
-  return writePrefix(encoder.encode(parseExactly(json.toString('utf8'), String), PREFIX_BYTES))
-}
-
-/** Like {@link bytesOf}, during the run. Throws LaneFailure `other`. */
-function encoded(json: Buffer, encoder: MessageEncoder): Buffer {
+/** Encodes during the run. Throws LaneFailure `other`. */
+function encoded(json: Buffer, encoder: CallEncoder): Buffer {
   try {
-    return bytesOf(json, encoder)
+    return encoder.encode(json)
   } catch (error) {
     const reason = error instanceof MessageError ? placed(error) : errorReason(error)
     throw new LaneFailure('other', msg('grpc.messageInvalid', { reason }))
@@ -178,8 +193,6 @@ function methodOf({ url, descriptor }: Pick<RequestSpec, 'url' | 'descriptor'>):
   try {
     const schema = schemaOf(descriptor)
     const method = schema.method(service, name)
-    if (method.streamsRequests)
-      throw badInput('request.url', msg('grpc.clientStream', { service, method: name }), msg('grpc.unaryOnly'))
     return { schema, method }
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error

@@ -11,7 +11,13 @@ import { cursorsOf } from './variables.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
 
 /** The fields that name the service and the method, and that contain the message. */
-const OF_CALL: ReadonlySet<string> = new Set(['request.url', 'request.message', 'request.hold', 'request.expect'])
+const OF_CALL: ReadonlySet<string> = new Set([
+  'request.url',
+  'request.message',
+  'request.messagePause',
+  'request.hold',
+  'request.expect',
+])
 
 /**
  * Compares the gRPC calls of a task with the definitions of their services. Other failures are left to the nodes that

@@ -120,7 +120,7 @@ export const cluster = {
   'cluster.leaveFirst': 'Leave that cluster first.',
   'cluster.runActive': 'A run has not ended yet.',
   'cluster.waitForRun': 'Wait until it ends, or stop it.',
-  'proto.noUnaryMethod': 'No service in these files has a method that accepts a single message.',
+  'proto.noMethod': 'No service in these files has a method.',
   'proto.chooseService': 'Choose the file with the service.',
   'node.idTaken':
     'Another process of this cluster uses the id of this node, for example because its data folder or its machine was copied. This process now uses an id of its own.',

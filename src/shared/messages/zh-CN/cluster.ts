@@ -110,7 +110,7 @@ export const cluster: Record<keyof typeof english, string> = {
   'cluster.leaveFirst': '请先离开该集群。',
   'cluster.runActive': '有运行正在进行。',
   'cluster.waitForRun': '请等待其结束，或将其停止。',
-  'proto.noUnaryMethod': '这些文件中没有接受单条消息的服务方法。',
+  'proto.noMethod': '这些文件中没有服务方法。',
   'proto.chooseService': '请选择包含服务的文件。',
   'node.idTaken': '集群中另一个进程正在使用本节点的 ID（例如数据目录或整机被复制）。本节点改用自己的新 ID。',
   'node.waitForFormer': '正在等待本节点的前一进程确认消失，最多 12 秒。',

@@ -194,8 +194,8 @@ describe('before the run', () => {
   const pathsOf = async (...steps: object[]) =>
     (await startProblems(requireTaskSpec({ load, steps: [first, ...steps] }))).map(({ path }) => path)
 
-  it.each(['Ad', 'Upload'])('the method %s is refused', async (method) => {
-    expect(await pathsOf(call(server, method, {}, { once: 'teardown' }))).toEqual(['steps[1].request.url'])
+  it('an unknown method is refused', async () => {
+    expect(await pathsOf(call(server, 'Ad', {}, { once: 'teardown' }))).toEqual(['steps[1].request.url'])
   })
 
   it.each([{ skus: 'a' }, { count: '{{uuid}}' }, { skus: '{{step.id}}' }, { sku: '{{step.id}}', size: 'HUGE' }])(

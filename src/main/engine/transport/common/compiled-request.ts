@@ -58,7 +58,7 @@ export interface CompiledRequest {
    * an example.
    */
   source?: RequestSource
-  /** Set for a gRPC call; `body` is then the message with its prefix. */
+  /** Set for a gRPC call; `body` then has its messages, each with its prefix. */
   grpc?: GrpcCall
   /** The message of a gRPC call, before it was encoded. */
   json?: Buffer
@@ -210,10 +210,20 @@ export function authorityOf({ host, port }: Pick<Origin, 'host' | 'port'>): stri
 export interface GrpcCall {
   /** The server streams its response messages. */
   streams: boolean
+  /** Set if the messages of the request are not simply sent at once. */
+  pacing?: Pacing
   /** A check accepts `DEADLINE_EXCEEDED`, so the deadline ends the call with this status instead of a timeout. */
   mayExceedDeadline?: boolean
   /** Converts a message to JSON, for checks. Throws when the bytes are not a message of the expected type. */
   show(message: Buffer): Buffer
   /** Encodes the message of a step, with its prefix. Throws LaneFailure if it does not fit its type. */
   encode?: (json: Buffer) => Buffer
+}
+
+/** How a stream of gRPC messages is sent. */
+export interface Pacing {
+  /** From one message to the next; can be 0. */
+  pauseMs: number
+  /** The request does not end after its last message, because a server may then end the call. */
+  staysOpen: boolean
 }

@@ -159,6 +159,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
 
   destroy(): void {
     this.phase = 'closed'
+    this.sender.close()
     this.outbox.flush()
     this.attempt.destroy()
     this.parser.refuse('closed', NO_ERROR)
@@ -359,7 +360,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     if (stream.status === 0) return this.malformed(stream, msg('http2Failure.headMissing'))
     if (!this.fits(stream)) return this.malformed(stream, msg('http2Failure.lengthWrong'))
     const failure = stream.reader?.end(stream.holder !== null) ?? null
-    if (stream.unsent > 0) this.abort(stream)
+    if (stream.unsent > 0 || stream.request.pacing?.staysOpen === true) this.abort(stream)
     else this.streams.delete(stream.id)
     this.strayBytes = 0
     this.wasIdle = true

@@ -12,6 +12,7 @@ import {
 } from './http2-frames.ts'
 import { withoutTable } from './http2-stream.ts'
 import type { Http2Stream } from './http2-stream.ts'
+import { MessagePacer } from './message-pacer.ts'
 
 /** Bodies wait while this many bytes of a connection are unsent, so that a slow server does not fill up the memory. */
 const MAX_BACKLOG = 262_144
@@ -27,6 +28,8 @@ export class Http2Sender {
   private announcedNoTable = false
   /** Streams whose body is not completely sent, in order. */
   private readonly unfinished = new Set<Http2Stream>()
+  /** Null until a request has pauses. */
+  private pacer: MessagePacer | null = null
 
   constructor(outbox: Outbox) {
     this.outbox = outbox
@@ -35,7 +38,7 @@ export class Http2Sender {
   /** Sends the head, and as much of the body as the windows allow. */
   begin(stream: Http2Stream): void {
     if (this.mustAnnounceNoTable) this.announceNoTable(stream)
-    const { wire, headLength, body } = stream.request
+    const { wire, headLength, body, pacing } = stream.request
     stream.window = this.firstWindow
     const whole =
       body.length <= Math.min(MAX_FRAME_BYTES, this.window, this.firstWindow) &&
@@ -47,7 +50,17 @@ export class Http2Sender {
     }
     stream.unsent = body.length
     this.unfinished.add(stream)
+    if (pacing !== null && pacing.pauseMs > 0) this.pace(stream, pacing.pauseMs)
     this.feed(stream)
+  }
+
+  close(): void {
+    this.pacer?.close()
+  }
+
+  private pace(stream: Http2Stream, pauseMs: number): void {
+    this.pacer ??= new MessagePacer((one) => this.feed(one))
+    this.pacer.begin(stream, pauseMs)
   }
 
   /**
@@ -61,6 +74,7 @@ export class Http2Sender {
   /** Stops sending the body of a stream. */
   forget(stream: Http2Stream): void {
     this.unfinished.delete(stream)
+    this.pacer?.forget(stream)
     stream.unsent = 0
   }
 
@@ -116,7 +130,7 @@ export class Http2Sender {
 
   private feed(stream: Http2Stream): void {
     while (stream.unsent > 0 && this.outbox.backlog < MAX_BACKLOG) {
-      const length = Math.min(stream.unsent, MAX_FRAME_BYTES, this.window, stream.window)
+      const length = Math.min(stream.unsent - stream.withheld, MAX_FRAME_BYTES, this.window, stream.window)
       if (length <= 0) return
       this.sendData(stream, length)
     }
@@ -124,14 +138,21 @@ export class Http2Sender {
   }
 
   private sendData(stream: Http2Stream, length: number): void {
-    const { body } = stream.request
+    const { body, pacing } = stream.request
     const from = body.length - stream.unsent
     const at = this.outbox.reserve(FRAME_HEAD_BYTES + length)
     const { bytes } = this.outbox
     stream.unsent -= length
     stream.window -= length
     this.window -= length
-    writeFrameHead(bytes, at, length, DATA, stream.unsent === 0 ? END_STREAM : 0, stream.id)
+    writeFrameHead(
+      bytes,
+      at,
+      length,
+      DATA,
+      stream.unsent === 0 && pacing?.staysOpen !== true ? END_STREAM : 0,
+      stream.id,
+    )
     try {
       body.copy(bytes, at + FRAME_HEAD_BYTES, from, from + length)
     } catch (error) {

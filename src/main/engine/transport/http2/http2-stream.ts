@@ -1,6 +1,6 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
-import type { CompiledRequest } from '../common/compiled-request.ts'
+import type { CompiledRequest, Pacing } from '../common/compiled-request.ts'
 import { withServerReason, type Failure } from '../common/failure.ts'
 import type { Holder } from '../common/holder.ts'
 import type { ResponseCollector } from '../common/response-collector.ts'
@@ -60,6 +60,8 @@ export class Http2Stream<Connection = unknown> implements Watched {
   /** Flow-control window of the server, and bytes of the body not sent yet. */
   window = 0
   unsent = 0
+  /** The part of `unsent` whose time has not come yet. */
+  withheld = 0
 
   constructor(request: Http2Request, reader: ResponseReader | null = null) {
     this.request = request
@@ -89,6 +91,7 @@ export class Http2Stream<Connection = unknown> implements Watched {
     this.consumed = 0
     this.interim = 0
     this.unsent = 0
+    this.withheld = 0
     this.inFrame = false
     this.reader?.start(this.dueAt, this.sentAt, this.n)
   }
@@ -113,8 +116,9 @@ export interface Http2Request {
   totalBytes: number
   /** Responses to HEAD have no content, whatever their content length. */
   headOnly: boolean
+  pacing: Pacing | null
   /** The original request. */
-  from: Pick<CompiledRequest, 'method' | 'path' | 'headers'>
+  from: Pick<CompiledRequest, 'method' | 'path' | 'headers' | 'grpc'>
 }
 
 /** Headers about connections, which HTTP/2 expresses in other ways (RFC 9113 §8.2.2); `:authority` replaces Host. */
@@ -145,7 +149,7 @@ export class Http2RequestEncoder {
 
   encode(request: CompiledRequest): Http2Request {
     const body = request.body ?? NOTHING
-    const { bytes, idsAt } = this.headOf(request, body.length === 0)
+    const { bytes, idsAt } = this.headOf(request, endsWithHead(body, request))
     return assembled(bytes, idsAt, uploadIn(body) ?? body, request)
   }
 
@@ -169,12 +173,17 @@ function areEqual(a: CompiledRequest['headers'], b: CompiledRequest['headers']):
 export function withoutTable({ wire, headLength, idsAt, body, from }: Http2Request): Http2Request {
   const starts = idsAt.map((at) => at - 5).filter((at) => at < headLength)
   const block = starts.map((at, i) => wire.subarray(at + FRAME_HEAD_BYTES, starts[i + 1] ?? headLength))
-  const frames = headFrames(Buffer.concat([NO_TABLE, ...block]), body.length === 0)
+  const frames = headFrames(Buffer.concat([NO_TABLE, ...block]), endsWithHead(body, from))
   return assembled(Buffer.concat(frames), idsOf(frames), body, from)
 }
 
+function endsWithHead({ length }: Buffer | Upload, { grpc }: Http2Request['from']): boolean {
+  return length === 0 && grpc?.pacing?.staysOpen !== true
+}
+
 function assembled(head: Buffer, idsAt: number[], body: Buffer | Upload, from: Http2Request['from']): Http2Request {
-  const small = body.length > 0 && body.length <= MAX_FRAME_BYTES && Buffer.isBuffer(body)
+  const pacing = from.grpc?.pacing ?? null
+  const small = pacing === null && body.length > 0 && body.length <= MAX_FRAME_BYTES && Buffer.isBuffer(body)
   return {
     wire: small ? Buffer.concat([head, frame(DATA, END_STREAM, 0, body)]) : head,
     headLength: head.length,
@@ -182,6 +191,7 @@ function assembled(head: Buffer, idsAt: number[], body: Buffer | Upload, from: H
     body,
     totalBytes: head.length + body.length + Math.ceil(body.length / MAX_FRAME_BYTES) * FRAME_HEAD_BYTES,
     headOnly: from.method === 'HEAD',
+    pacing,
     from,
   }
 }

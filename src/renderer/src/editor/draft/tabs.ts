@@ -27,7 +27,7 @@ const TABS = {
   body: ['request.body', 'request.bodyBase64', 'request.bodyFile', 'request.form', 'request.multipart'],
   answer: ['request.stream', ...OF_STREAM],
   message: ['request.send', 'request.sendHex', 'request.sendBase64', 'request.socketio', 'request.close', ...OF_STREAM],
-  call: ['request.message', 'request.proto', 'request.descriptor', ...OF_STREAM],
+  call: ['request.message', 'request.messagePause', 'request.proto', 'request.descriptor', ...OF_STREAM],
   checks: ['checks', 'extract', 'metrics'],
   code: ['before', 'after', 'groups', 'postman'],
   step: ['name', 'thinkTime', 'rateLimit', 'weight', 'onFailure', 'retry', 'once', 'auth', 'follow', 'embedded'],

@@ -14,6 +14,7 @@ import CodeEditor from '../code/CodeEditor.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
 import { formatJson, jsonFault } from '../fields/json-text.ts'
 import MoreFields from '../fields/MoreFields.vue'
+import TextField from '../fields/TextField.vue'
 import ExpectFields from './ExpectFields.vue'
 import { calledMethod, withMethod, type RequestForm } from './request-form.ts'
 import { createReads } from '../../stores/reads.ts'
@@ -114,6 +115,18 @@ function useReflection(): void {
     </template>
   </footer>
   <FieldProblem class="problem" path="request.message" />
+  <MoreFields class="stream" :title="t('call.clientStream')" :in-use="Boolean(request.messagePause)">
+    <p class="dim">{{ t('call.listHint') }}</p>
+    <TextField
+      :model-value="request.messagePause ?? ''"
+      class="pause"
+      mono
+      path="request.messagePause"
+      :label="t('call.pause')"
+      :placeholder="t('call.noPause')"
+      @update:model-value="request.messagePause = $event"
+    />
+  </MoreFields>
   <MoreFields class="stream" :title="t('call.stream')" :in-use="request.expect !== '' || request.hold !== undefined">
     <ExpectFields :request="request" source="grpc" />
     <div class="held"><slot /></div>
@@ -157,6 +170,10 @@ footer {
   flex: none;
   padding: 2px 14px;
   border-top: 1px solid var(--border);
+}
+.pause {
+  max-width: 220px;
+  margin-bottom: 10px;
 }
 .held {
   margin: 10px 0;

@@ -37,6 +37,7 @@ export interface RequestForm extends FormAddress, HoldForm {
   stream: '' | 'sse' | 'chunks'
   /** The gRPC message, as JSON. */
   message: string
+  messagePause?: string | undefined
   /** Name of the .proto file that `descriptor` was built from. If both are empty, server reflection is used. */
   proto: string
   descriptor: string
@@ -93,6 +94,7 @@ export function requestForm(spec: RequestSpec): RequestForm {
     hold: spec.hold,
     maxSilence: spec.maxSilence,
     message: spec.message ?? '',
+    messagePause: spec.messagePause,
     proto: spec.proto ?? '',
     descriptor: spec.descriptor ?? '',
   }
@@ -125,6 +127,7 @@ export function requestInput(form: RequestForm): Record<string, unknown> {
         headers,
         ...filled({
           message: form.message,
+          messagePause: form.messagePause ?? '',
           proto: form.descriptor === '' ? '' : form.proto,
           descriptor: form.descriptor,
         }),

@@ -7,7 +7,7 @@ import { headerNameProblem, headerValueProblem } from '../../request/header-rule
 import { didYouMean, nearest, show } from '../../../suggest.ts'
 import { protocolOf } from '../../protocol.ts'
 import { readTaskUrl } from '../../request/target-url.ts'
-import { field, refuseAs, type Refuse } from './task-fields.ts'
+import { durationMeta, field, readDuration, refuseAs, type Refuse } from './task-fields.ts'
 import { maskVariables, replaceVariables } from '../../masking.ts'
 import { hasVariables, parseTemplate } from '../../expressions/template-text.ts'
 import type { RequestSpec } from '../../task.ts'
@@ -105,10 +105,17 @@ export const requestObject = z.strictObject({
   ...holdShape,
   ...socketShape,
   message: field(readMessage, {
-    type: ['string', 'object'],
-    description: 'With grpc://: the message as JSON. Default: an empty message.',
+    type: ['string', 'object', 'array'],
+    description:
+      'With grpc://: the message as JSON, or a list of them if the method accepts a stream. Default: an empty message.',
     examples: [{ id: '{{seq}}' }],
   }).optional(),
+  messagePause: field(
+    readDuration(1),
+    durationMeta('With a list of gRPC messages: the time from one to the next. Default: all are sent at once.', [
+      '100ms',
+    ]),
+  ).optional(),
   proto: field(readPath('proto'), {
     type: 'string',
     description:
@@ -265,11 +272,11 @@ function readExpect(value: unknown, refuse: Refuse): string | undefined {
   return parsed.ok ? formatExpectation(parsed.expectation) : refuseAs(refuse, parsed.problem)
 }
 
-/** Accepts JSON as text, or as an object from a YAML or JSON file. It may contain variables. */
+/** Accepts JSON as text, or as an object or a list from a YAML or JSON file. It may contain variables. */
 function readMessage(value: unknown, refuse: Refuse): string | undefined {
   const example = msg('message.example')
-  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
-  const text = isObject ? jsonTemplate(value) : value
+  const isJson = Array.isArray(value) ? value.every((one) => isRecord(one) || typeof one === 'string') : isRecord(value)
+  const text = isJson ? jsonTemplate(value) : value
   if (typeof text !== 'string') return refuse(msg('message.notObject', { value: show(value) }), example)
   if (!text.isWellFormed()) return refuse(msg('message.surrogate'), msg('hint.pasteAgain'))
   if (new TextEncoder().encode(text).length > MAX_BODY_BYTES) return refuse(msg('message.tooLarge'), TOO_LARGE)

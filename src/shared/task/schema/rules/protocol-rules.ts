@@ -20,7 +20,7 @@ const SENT = ['send', 'sendBase64', 'sendHex'] as const
 /** RFC 6455 §5.5. */
 const MAX_PING_BYTES = 125
 const BODIES = ['body', 'bodyBase64', 'bodyFile', 'upload', 'form', 'multipart'] as const
-const OF_GRPC = ['message', 'proto', 'protoPath', 'descriptor'] as const
+const OF_GRPC = ['message', 'messagePause', 'proto', 'protoPath', 'descriptor'] as const
 /** Headers that gRPC sets itself. */
 const SET_BY_GRPC = /^(content-type|grpc-(?!accept-encoding$).*)$/i
 

@@ -2,18 +2,48 @@ import { parseExactly } from '../../../shared/long-numbers.ts'
 import { messageOfField } from '../../../shared/messages/message.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { replaceVariables } from '../../../shared/task/masking.ts'
-import type { MessageEncoder } from '../../proto/encode-message.ts'
+import { MessageEncoder } from '../../proto/encode-message.ts'
 import { MessageError } from '../../proto/encode-scalar.ts'
+import { PREFIX_BYTES, writePrefix } from '../../proto/grpc-prefix.ts'
+import type { Method, Schema } from '../../proto/schema.ts'
 
 /** Takes the place of a variable. It is valid JSON inside and outside of quotes. */
 const MARK = '735190246813'
 
-/**
- * Compares a message with its type before its variables have values: the names of its fields, and the values that have
- * no variable. Throws MessageError.
- */
-export function checkOutline(template: string, encoder: MessageEncoder): void {
-  const message = parsedWithMarks(template)
+/** Encodes the JSON of a gRPC request: one message, or a list of them if the method accepts a stream. */
+export class CallEncoder {
+  readonly #encoder: MessageEncoder
+  readonly #takesList: boolean
+
+  constructor({ input, streamsRequests }: Method, schema: Schema) {
+    this.#encoder = new MessageEncoder(input, schema)
+    this.#takesList = streamsRequests
+  }
+
+  /** The messages, uncompressed, each with its prefix. Throws MessageError or SyntaxError. */
+  encode(json: Buffer): Buffer {
+    // The JSON mapping of Protocol Buffers accepts numbers as strings, so long numbers keep all their digits.
+    const value = parseExactly(json.toString('utf8'), String)
+    if (!this.#takesList || !Array.isArray(value)) return this.#one(value)
+    return Buffer.concat(value.map((message) => this.#one(message)))
+  }
+
+  /**
+   * Compares the messages with their type before their variables have values: the names of their fields, and the values
+   * that have no variable. Throws MessageError.
+   */
+  checkOutline(template: string): void {
+    const value = outlineOf(template)
+    for (const message of this.#takesList && Array.isArray(value) ? value : [value])
+      checkOutline(message, this.#encoder)
+  }
+
+  #one(message: unknown): Buffer {
+    return writePrefix(this.#encoder.encode(message, PREFIX_BYTES))
+  }
+}
+
+function checkOutline(message: unknown, encoder: MessageEncoder): void {
   if (!isRecord(message) || isUnknown(message)) return
   encoder.encode(withUnknown(message, undefined), 0)
   try {
@@ -25,8 +55,8 @@ export function checkOutline(template: string, encoder: MessageEncoder): void {
   }
 }
 
-/** Null if the text only becomes JSON with its values. */
-function parsedWithMarks(template: string): unknown {
+/** Has marks in place of the variables. Null if the text only becomes JSON with their values. */
+export function outlineOf(template: string): unknown {
   try {
     return parseExactly(replaceVariables(template, MARK), String)
   } catch {
