@@ -14,9 +14,9 @@ const EXIT_MEANINGS: Record<keyof typeof EXIT, string> = {
   worseThanBaseline:
     '`run --fail-on worse`: the run passed, but is worse than the baseline, or could not be compared with it',
   notTrustworthy:
-    'the result is [not trustworthy](results.md#when-a-result-is-not-trustworthy), or the run was aborted. `capacity`: the test reached a limit before the target did',
+    'the result is [not trustworthy](results.md#when-a-result-is-not-trustworthy), or the run was aborted. `capacity`, `sweep`: the test reached a limit before the target did',
   thresholdFailed:
-    'a threshold failed, or the run was stopped because too many requests failed. `capacity`: no load meets the thresholds. `compare --fail-on worse`: a run is worse. `try`: an iteration failed',
+    'a threshold failed, or the run was stopped because too many requests failed. `capacity`: no load meets the thresholds. `sweep`: its lowest load does not. `compare --fail-on worse`: a run is worse. `try`: an iteration failed',
   setupTimeout: '`setup()` of a script took too long',
   teardownTimeout: '`teardown()` took too long',
   scriptFailed: 'a script threw an error outside of an iteration',

@@ -59,7 +59,7 @@ export function capacityCommands(
     const id = parts.newId()
     const plan = planOf(id, prepared.spec, input)
     // The task of the search is made from the stored one, so that no secret of the environment stays in it.
-    const load = new SearchRun(parts, commands, { ...prepared, spec: plan.spec, saved: named(saved, id) })
+    const load = new SearchRun(parts, commands, { ...prepared, spec: plan.spec, saved: named(saved, id, input) })
     const about = describe(id, prepared, plan, input)
     const { fromRate: from, ceiling } = input
     const search = new CapacitySearch({ plan, from, ceiling, about, load, save, onChange: parts.publishCapacity })
@@ -87,7 +87,7 @@ export function capacityCommands(
     },
     'capacity.report': async ({ id, baseline, language = 'en' }) => {
       const [view, before] = [await ended(id), baseline === undefined ? undefined : await ended(baseline)]
-      const fileName = `${fileNameOf(view.taskName)}-capacity-${before ? 'comparison-' : ''}${id.slice(-8)}.html`
+      const fileName = `${fileNameOf(view.taskName)}-${kindOf(view)}-${before ? 'comparison-' : ''}${id.slice(-8)}.html`
       return { text: await parts.exportSearch(view, language, before), mediaType: 'text/html', fileName }
     },
     'run.delete': async (input) => {
@@ -125,14 +125,15 @@ async function withoutDeleted(all: CapacityView[], runId: string, tasks: ApiPart
 }
 
 /** Throws AppError `bad-input` if the load cannot be steady, or users would have to share their accounts. */
-function planOf(id: string, task: TaskSpec, { by, holdMs = DEFAULT_HOLD_MS }: CapacityInput): SearchPlan {
+function planOf(id: string, task: TaskSpec, input: CapacityInput): SearchPlan {
+  const { by, holdMs = DEFAULT_HOLD_MS } = input
   if (workloadsIn(task).some(({ spec }) => momentsIn(spec.flow).length > 0))
     throw new AppError('bad-input', flowMsg('moment.inSearch'), { hint: flowMsg('moment.disable') })
   const plan = searchPlan(task, by)
   if (workloadsIn(plan.spec).some(({ spec }) => mayStay(spec) && !isClosed(spec.load)))
     throw new AppError('bad-input', msg('capacity.staysAtRate'))
   const duration = formatDuration(Math.max(FIRST_LEVEL_WITHIN_MS, holdMs))
-  const spec = withLoads(named(plan.spec, id), (own) => ({ ...own, load: { ...own.load, duration } }))
+  const spec = withLoads(named(plan.spec, id, input), (own) => ({ ...own, load: { ...own.load, duration } }))
   const problems = userRowProblems(
     spec,
     workloadsIn(spec).map((one) => one.spec),
@@ -141,8 +142,12 @@ function planOf(id: string, task: TaskSpec, { by, holdMs = DEFAULT_HOLD_MS }: Ca
   return { ...plan, spec }
 }
 
-function named(spec: TaskSpec, id: string): TaskSpec {
-  return { ...spec, name: `${spec.name} · capacity`.slice(0, 200), tags: { ...spec.tags, capacity: id } }
+function kindOf({ levels }: Pick<CapacityInput, 'levels'>): string {
+  return levels === undefined ? 'capacity' : 'sweep'
+}
+
+function named(spec: TaskSpec, id: string, input: CapacityInput): TaskSpec {
+  return { ...spec, name: `${spec.name} · ${kindOf(input)}`.slice(0, 200), tags: { ...spec.tags, capacity: id } }
 }
 
 function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: CapacityInput): SearchParts['about'] {
@@ -157,9 +162,10 @@ function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: C
     preparation: preparationOf(prepared),
     by: plan.by,
     ...(plan.by === 'users' && { visits: visitTexts(plan.spec) }),
-    ...(!plan.isGuess && { planned: plan.level / scaleOf(spec) }),
+    ...(input.levels === undefined ? !plan.isGuess && { planned: plan.level / scaleOf(spec) } : { levels: input.levels }),
     unit: rateUnit(spec),
     ...countedIn(spec),
+    ...(input.shownPer !== undefined && { shownPer: input.shownPer }),
     thresholds: writtenThresholds(plan.spec),
     holdMs: input.holdMs ?? DEFAULT_HOLD_MS,
     startedAt: Date.now(),

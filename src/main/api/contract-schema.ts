@@ -1,5 +1,6 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { z } from 'zod'
+import { MAX_LEVELS } from '../../shared/task/schema/search-level.ts'
 import { AppError, inputError } from '../../shared/errors.ts'
 import { MAX_OF_DATA_FILE, MAX_BASE64_OF_DATA_FILE } from '../../shared/imports/data-files.ts'
 import { plainInput } from '../../shared/plain-input.ts'
@@ -303,6 +304,8 @@ export const inputSchemas = {
       by: z.enum(['users', 'rate']).optional(),
       fromRate: perSecond.optional(),
       ceiling: perSecond.optional(),
+      levels: z.array(perSecond).min(1).max(MAX_LEVELS).optional(),
+      shownPer: z.enum(['s', 'm', 'h']).optional(),
       holdMs: z.int().min(1000).max(3_600_000).optional(),
     }),
   'capacity.stop': () => byId,

@@ -10,7 +10,7 @@ import { archivedSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { LoadChange, TaskSpec } from '../../shared/task/task.ts'
 import { isLeftBySearch } from '../../shared/task/running/search-task.ts'
 import { limitingData, SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
-import { sentenceOf } from '../../shared/capacity/level-result.ts'
+import { hasFailedTeardown, sentenceOf } from '../../shared/capacity/level-result.ts'
 import { SearchEnded, type MeasuredPeriod, type SearchLoad } from '../../shared/capacity/level-test.ts'
 import { nullIf, nullIfUnavailable } from '../../shared/null-if.ts'
 import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
@@ -117,10 +117,9 @@ export class SearchRun implements SearchLoad {
     if (!(await this.#finishVisits())) await this.stop()
     const summary = this.runId === '' ? null : await this.#result(this.#taskId)
     await this.#remove(this.#taskId)
-    if (summary?.status !== 'finished') return null
-    if (summary.ending.causeOfLoad !== undefined) return summary
-    await tasks.deleteRun(this.runId).catch(() => undefined)
-    return null
+    if (summary?.status === 'finished' && !hasFailedTeardown(summary))
+      await tasks.deleteRun(this.runId).catch(() => undefined)
+    return summary
   }
 
   /** Ends the load as a plan does, because a stop would cut the visits short. False if it cannot. */

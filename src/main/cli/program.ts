@@ -35,6 +35,7 @@ import { hideUnusedFlags, unusedFlagWarnings } from './input/unused-flags.ts'
 import { warningPrinter } from '../config/print-warning.ts'
 
 const DATA_DIR = 'folder for tasks and runs'
+const SEARCH_OUT = 'write report.html, report.md or result.json; repeatable'
 
 const HELP = `
 Examples:
@@ -76,6 +77,7 @@ const COMMANDS = new Map<string, AddCommands>([
   ['demo', addDemo],
   ['demo-server', addDemo],
   ['capacity', addCapacity],
+  ['sweep', addSweep],
   ['serve', addServe],
   ['cluster', addCluster],
   ['worker', addMembers],
@@ -120,6 +122,9 @@ export function buildProgram(entries: Entries, done: (code: number) => void, wan
     const { lang, log } = command.opts<{ lang?: string; log?: string }>()
     if (log !== undefined) setLogFormat(log, command.name())
     if (terminalLanguage(lang) === 'zh-CN') await import('../../shared/locales/load-chinese.ts')
+    const loads = command.opts<{ users?: string; rate?: string }>()
+    if (command.name() !== 'sweep' && `${loads.users}${loads.rate}`.includes(','))
+      (await import('./input/load-lists.ts')).refuseLoadLists(loads)
     unusedFlagWarnings(command).forEach(warningPrinter(command.opts()))
   })
   return program
@@ -207,7 +212,28 @@ function addCapacity(program: Command, entries: Entries, done: (code: number) =>
       .option('--ceiling <load>', 'most users or highest rate to try, e.g. 500 or 600/h')
       .option('--hold <time>', 'how long to measure the answer at least', '20s'),
   ).action(orExplain(entries, done, async () => (await import('./commands/capacity.ts')).capacity))
-  options.find(({ long }) => long === '--out')!.description = 'write report.html or result.json; repeatable'
+  options.find(({ long }) => long === '--out')!.description = SEARCH_OUT
+}
+
+function addSweep(program: Command, entries: Entries, done: (code: number) => void): void {
+  const { options } = addRunFlags(
+    program
+      .command('sweep')
+      .hook('preAction', async (command) => {
+        const loads = (await import('./input/search-flags.ts')).sweepFlags(command.opts())
+        for (const [name, value] of Object.entries({ ...loads, profile: undefined, scale: undefined }))
+          command.setOptionValueWithSource(name, value, 'cli')
+      })
+      .argument('[url|task.yaml|-]')
+      .description('test a list of loads, and show throughput against response time')
+      .option('--hold <time>', 'how long to measure each load at least', '20s'),
+  ).action(orExplain(entries, done, async () => (await import('./commands/capacity.ts')).capacity))
+  const texts: Record<string, string> = {
+    '--out': SEARCH_OUT,
+    '--rate': 'rates to test, e.g. 10,20,40 or 600,1200/h',
+    '--users': 'numbers of virtual users to test, e.g. 1,2,4,8; with rates, one number of users who take turns',
+  }
+  for (const option of options) option.description = texts[option.long ?? ''] ?? option.description
 }
 
 function addInit(program: Command, _entries: Entries, done: (code: number) => void): void {

@@ -1,5 +1,6 @@
 import '../../shared/locales/load-chinese.ts'
 import { compareSearches, searchChange } from '../../shared/overview/difference/search-change.ts'
+import { textPlot } from '../../shared/charts/text-plot.ts'
 import { searchText } from '../../shared/locales/capacity.ts'
 import { translate } from '../../shared/locales/translate.ts'
 import { wordsIn } from '../../shared/locales/words.ts'
@@ -11,8 +12,10 @@ import {
   levelFigures,
   levelMark,
   levelName,
+  searchTitle,
   sortedLevels,
 } from '../../shared/results/views/capacity-levels.ts'
+import { figureTable, tradeOffs } from '../../shared/results/views/level-figures.ts'
 import { limitTables } from '../../shared/results/views/limit-tables.ts'
 import { EMOJI, markdownTable, paragraphs, plain } from './markdown-text.ts'
 import { moment } from './page/view.ts'
@@ -26,13 +29,14 @@ export function searchMarkdown(view: CapacityView, language: Language, zone: str
 function answerParts(view: CapacityView, language: Language): string[] {
   const words = wordsIn(language, searchText)
   return [
-    `### ${EMOJI[answerTone(view)]} ${plain(words('capacity.of', { name: view.taskName }))}`,
+    `### ${EMOJI[answerTone(view)]} ${plain(searchTitle(view, words))}`,
     `**${plain(translate(language, view.sentence))}**`,
     ...(view.visits ?? []).map((visit) => plain(translate(language, visit))),
     plain(words('capacity.judgedBy', { thresholds: view.thresholds.join(', ') })),
     ...answerNotes(view, language).map((note) => `${EMOJI.warn} ${plain(note)}`),
     ...(view.diagnosis?.findings ?? []).map(({ sentence, text }) => plain(translate(language, sentence, text), 4000)),
-    levelTable(view, language),
+    view.levels === undefined ? levelTable(view, language) : '',
+    ...figureParts(view, language),
     ...limitTables(view, language).flatMap(({ title, heads, rows }) => [
       `<details><summary>${title}</summary>`,
       markdownTable(
@@ -40,6 +44,21 @@ function answerParts(view: CapacityView, language: Language): string[] {
         rows.map((cells) => cells.map((cell) => plain(cell))),
       ),
       '</details>',
+    ]),
+  ]
+}
+
+function figureParts(view: CapacityView, language: Language): string[] {
+  const shown = figureTable(view, language)
+  if (shown === null) return []
+  const rows = shown.rows.map((row) => row.map(({ text, mark }) => `${mark ? `${EMOJI[mark.tone]} ` : ''}${plain(text)}`))
+  return [
+    markdownTable(shown.heads, rows),
+    ...shown.notes.map((note) => plain(note)),
+    // An indented block, unlike a fence, cannot be ended by its text.
+    ...tradeOffs(view, wordsIn(language, searchText)).flatMap((one) => [
+      `**${plain(one.name)}**`,
+      textPlot(view, one).map((line) => `    ${line}`).join('\n'),
     ]),
   ]
 }

@@ -1,5 +1,5 @@
 import { formatDuration } from '../duration.ts'
-import { count, latency, PERIOD_SECONDS, rate, rateNumber, unitPer } from '../format.ts'
+import { count, latency, PERIOD_SECONDS, rate, rateNumber, timeTick, unitPer } from '../format.ts'
 import { msg } from '../messages/en/capacity.ts'
 import type { Message, Text } from '../messages/message.ts'
 import type { CapacityHold, CapacityView, LevelThreshold, OwnLimit } from '../results/capacity.ts'
@@ -31,6 +31,7 @@ export function levelText({ by, unit, shownPer = 's' }: CapacityView, level: num
 /** The result of a completed search. @param data the name of the accounts or unique rows that have run out. */
 export function answer(view: CapacityView, data: string): Message {
   const { holds, failsAt, limitedBy } = view.bounds
+  if (view.levels !== undefined && (holds !== null || limitedBy === 'target')) return sweepAnswer(view, data)
   const lowest = levelText(view, Math.min(...view.holds.map((hold) => hold.rate)))
   if (holds === null && limitedBy === 'target')
     return view.by === 'users'
@@ -42,6 +43,36 @@ export function answer(view: CapacityView, data: string): Message {
   const miss = missText(view, failsAt!)
   const isCutShort = view.notes?.some(({ key }) => key === 'capacity.note.notRecovered') === true
   return isCutShort ? msg('capacity.atLeast', { load, why: miss }) : msg('capacity.answer', { load, miss })
+}
+
+function sweepAnswer(view: CapacityView, data: string): Message {
+  const { holds, failsAt, limitedBy } = view.bounds
+  if (holds === null) return msg('sweep.none', { miss: missText(view, failsAt!) })
+  const passed = passedText(view, holds)
+  const goals = (holdAt(view, holds)?.thresholds ?? []).flatMap(goalText)
+  const load =
+    goals.length === 0
+      ? passed
+      : msg('sweep.with', { load: passed, goals: goals.reduce((first, second) => msg('sweep.and', { first, second })) })
+  if (limitedBy === 'target') return msg('sweep.answer', { load, miss: missText(view, failsAt!) })
+  return msg('sweep.atLeast', { load, why: limitedBy === 'ceiling' ? msg('sweep.highest') : limitText(limitedBy!, data) })
+}
+
+/** A threshold that was met, in words if there are any. Empty for those that every search has. */
+function goalText({ worst: _, ...whole }: LevelThreshold): Text[] {
+  const threshold = thresholdOf(whole)
+  if (threshold == null || whole.value === null || ['errors', 'rate'].includes(threshold.metric)) return []
+  const { name, goal } = missFigures(whole)
+  const kind = threshold.metric === 'stream' ? threshold.figure : threshold.metric
+  const isUpper = threshold.operator.startsWith('<') && threshold.status === undefined
+  const text =
+    (kind === 'response' || kind === 'firstText') && 'stat' in threshold && isUpper
+      ? msg(`sweep.goal.${kind}`, {
+          time: timeTick(threshold.limit),
+          stat: typeof threshold.stat === 'number' ? `p${threshold.stat}` : threshold.stat,
+        })
+      : goal
+  return [name === undefined ? text : msg('sweep.goal.named', { goal: text, name })]
 }
 
 export function limitText(limit: OwnLimit | 'ceiling', data: string): Message {

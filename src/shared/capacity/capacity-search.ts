@@ -26,9 +26,10 @@ import {
 import { connectedLevel } from './connected-users.ts'
 import { unmeasuredSeries } from './failed-hold.ts'
 import { LevelLoads } from './level-loads.ts'
-import { failedIfBehind, figuresOf, hasHitErrorLimit, isSlightMiss, reachedLimit, sentenceOf } from './level-result.ts'
-import { LevelSearch, type LevelRange } from './level-search.ts'
+import { failedIfBehind, figuresOf, hasFailedTeardown, hasHitErrorLimit, isSlightMiss, reachedLimit, sentenceOf, totalOf } from './level-result.ts'
+import { LevelSearch, type LevelRange, type Levels } from './level-search.ts'
 import { LevelTest, SearchEnded, type SearchLoad } from './level-test.ts'
+import { ListedLevels } from './listed-levels.ts'
 import { unexplainedCpu, type CpuReading } from './other-programs.ts'
 import { predictedLimit, safetyMargin } from './predicted-limit.ts'
 import { searchLengthText } from './search-length.ts'
@@ -49,12 +50,12 @@ export interface SearchParts {
 const SHORT_VISIT_MS = 2000
 const UNMEASURED = { outcome: null, sentence: null, achievedRate: null, p50: null, p99: null, errorRate: null }
 
-/** One capacity search, from its first level to its answer. */
+/** One capacity search or sweep, from its first level to its answer. */
 export class CapacitySearch {
   readonly #parts: SearchParts
   readonly #loads: LevelLoads
   readonly #range: LevelRange
-  readonly #levels: LevelSearch
+  readonly #levels: Levels
   readonly #test: LevelTest
   readonly #cpu: CpuReading[] = []
   /** The latest result of each level. */
@@ -72,16 +73,17 @@ export class CapacitySearch {
     const { plan, from, ceiling, about, load } = parts
     this.#parts = parts
     this.#loads = new LevelLoads(plan)
-    this.#range = this.#loads.range(from, ceiling, about.shownPer)
-    this.#levels = new LevelSearch(
+    const { levels, shownPer, holdMs } = about
+    this.#range = this.#loads.range(levels?.[0] ?? from, levels?.at(-1) ?? ceiling, shownPer)
+    this.#levels = levels !== undefined ? new ListedLevels(levels) : new LevelSearch(
       this.#range,
       (held, failed) => this.#predicted(held, failed),
       (held, failed) =>
         this.#loads.onlyStays
           ? 1
-          : safetyMargin(this.#summaries, held, failed, { holdMs: about.holdMs, isBehind: this.#behind.has(failed) }),
+          : safetyMargin(this.#summaries, held, failed, { holdMs, isBehind: this.#behind.has(failed) }),
     )
-    this.#test = new LevelTest(load, this.#loads, about.holdMs, (phase, ms) => this.#showProgress(phase, ms))
+    this.#test = new LevelTest(load, this.#loads, holdMs, (phase, ms) => this.#showProgress(phase, ms), levels !== undefined)
     this.#estimate = this.#lengthText()
     this.#awaitsVisit = !this.#loads.knowsVisits
     this.#data = this.#loads.missingAccounts(this.#range.highest + 1)?.name ?? ''
@@ -110,9 +112,10 @@ export class CapacitySearch {
     this.#note(...notesOnQuota(this.#view, this.#summaries))
     await this.#parts.save(this.#ended(end))
     if (end.status === 'finished') this.#showFinishing()
-    const failedTeardown = await this.#parts.load.end().catch(() => null)
-    if (failedTeardown !== null) {
-      this.#note(sentenceOf(failedTeardown))
+    const whole = await this.#parts.load.end().catch(() => null)
+    if (whole !== null) {
+      if (hasFailedTeardown(whole)) this.#note(sentenceOf(whole))
+      this.#view = { ...this.#view, total: totalOf(whole) }
       await this.#parts.save(this.#ended(end))
     }
     return (this.#view = this.#ended(end))
@@ -143,12 +146,14 @@ export class CapacitySearch {
     const { load, plan } = this.#parts
     try {
       await load.start()
-      if (plan.by === 'users') await this.#test.learnVisits(this.#range.lowest)
+      if (plan.by === 'users') await this.#test.learnVisits(this.#range.lowest, this.#range.first)
       for (let level = this.#levels.next; level !== null; level = this.#levels.next) {
         const limit = await this.#testLevel(level)
         await this.#parts.save(this.#ended({ status: 'stopped', sentence: stoppedText(this.#view) }))
-        if (limit === null || this.#levels.next === null || (await this.#recover(level))) continue
-        this.#note(msg('capacity.note.notRecovered', { load: levelText(this.#view, level) }))
+        if (limit === null || this.#levels.next === null) continue
+        const isSweep = this.#view.levels !== undefined
+        if (await (isSweep ? this.#mayRise(level) : this.#recover(level))) continue
+        this.#note(msg(isSweep ? 'sweep.note.ended' : 'capacity.note.notRecovered', { load: levelText(this.#view, level) }))
         this.#levels.next = null
       }
     } catch (error) {
@@ -200,7 +205,7 @@ export class CapacitySearch {
       ...(isBrief && { isBrief }),
     }
     // Only now is it known whether the visits of a script are slow.
-    const mayBeSlow = before.length === 0 && plan.by === 'users' && (this.#view.shownPer ?? 's') === 's'
+    const mayBeSlow = before.length === 0 && this.#view.levels === undefined && plan.by === 'users' && (this.#view.shownPer ?? 's') === 's'
     const shownPer = mayBeSlow && { shownPer: ratePeriod(plan.spec, this.#loads.visitMs) }
     this.#update({ holds: [...before, hold], bounds: this.#levels.bounds, ...shownPer })
     // After a level that has passed, no response means that the target has collapsed under the load.
@@ -223,6 +228,13 @@ export class CapacitySearch {
   #outcomeOf(limit: 'target' | OwnLimit | null): Pick<CapacityHold, 'outcome' | 'limit'> & { sentence?: Message } {
     if (limit === null || limit === 'target') return { outcome: limit === null ? 'held' : 'failed' }
     return { outcome: 'untrusted', limit, ...(limit !== 'generator' && { sentence: limitText(limit, this.#data) }) }
+  }
+
+  /** Whether a sweep can go on after a level that has not passed. A rate leaves a queue, which must not count for the next one. */
+  async #mayRise(failed: number): Promise<boolean> {
+    const summary = this.#summaries.get(failed)!
+    if (hasHitErrorLimit(summary) || endedWithoutResponse(summary)) return false
+    return (summary.scenarios ?? [summary]).every(({ run }) => run.model === 'closed') || this.#test.drain()
   }
 
   async #recover(failed: number): Promise<boolean> {
@@ -253,7 +265,7 @@ export class CapacitySearch {
 
   #lengthText(): Message {
     const { plan, about, from, ceiling } = this.#parts
-    return searchLengthText(plan, { holdMs: about.holdMs, fromRate: from, ceiling }, this.#loads)
+    return searchLengthText(plan, { holdMs: about.holdMs, fromRate: from, ceiling, levels: about.levels }, this.#loads)
   }
 
   #showProgress(phase: CapacityProgress['phase'], ms: number): void {

@@ -37,15 +37,20 @@ const LOWEST_PART = 1 / 8
 export class LevelLoads {
   /** See `onlyStays`. */
   readonly onlyStays: boolean
+  /** Some visits may never end. */
+  readonly mayStay: boolean
   readonly #plan: SearchPlan
   readonly #workloads: { name: string; spec: TaskSpec }[]
   /** By scenario: the mean time from the start of a visit to that of the next one, and the length of long visits, ms. */
   readonly #visits: { meanMs: number; longMs: number; isKnown: boolean }[]
+  /** How long slow responses have taken of late, ms. Null until the first request has ended. */
+  responseMs: number | null = null
 
   constructor(plan: SearchPlan) {
     this.#plan = plan
     this.onlyStays = onlyStays(plan.spec)
     this.#workloads = workloadsIn(plan.spec)
+    this.mayStay = this.#workloads.some(({ spec }) => mayStay(spec))
     this.#visits = this.#workloads.map(({ spec }) => {
       const { ms = 0, isGuess = true } = visitLength(spec) ?? {}
       return { meanMs: ms, longMs: ms, isKnown: !isGuess || mayStay(spec) }
@@ -61,7 +66,7 @@ export class LevelLoads {
       [...scenarioNames(task), ...stepsInTask(task).map((one) => one.name)].includes(part)
     return [...task.thresholds, ...spec.thresholds].some((expression) => {
       const threshold = thresholdOf({ expression })
-      return threshold != null && 'stat' in threshold && !isOfOther(threshold.step)
+      return threshold != null && ('stat' in threshold || 'speed' in threshold) && !isOfOther(threshold.step)
     })
   }
 
@@ -118,6 +123,21 @@ export class LevelLoads {
     return { first: Math.max(lowest, Math.round(first)), lowest, highest, highestBy, isIntegral: true }
   }
 
+  /** Throws AppError `bad-input` unless a sweep can send these levels, in this order. */
+  requireLevels(levels: readonly number[]): void {
+    const [first, last] = [levels[0]!, levels.at(-1)!]
+    if (levels.some((level, i) => level <= (levels[i - 1] ?? 0))) throw new AppError('bad-input', msg('sweep.order'))
+    if (this.#plan.by === 'rate') return
+    const wrong = levels.find((level) => !Number.isInteger(level) || level > MAX_USERS)
+    if (wrong !== undefined)
+      throw new AppError('bad-input', msg('capacity.wrongUsers', { text: wrong, most: count(MAX_USERS) }))
+    const { lowest } = this.range(first, last)
+    if (first < lowest) throw new AppError('bad-input', msg('sweep.tooFewUsers', { least: lowest }))
+    const missing = this.missingAccounts(last)
+    if (missing !== null)
+      throw new AppError('bad-input', msg('sweep.noAccounts', { data: missing.name, users: count(last) }))
+  }
+
   connectedUsers(summary: Summary): ConnectedUsers {
     return connectedUsers(summary, this.#plan.spec)
   }
@@ -168,6 +188,8 @@ export class LevelLoads {
 
   /** Notes how long the visits of a period took. */
   learn(summary: Summary): void {
+    const { p90: slowMs } = summary.responseTime
+    if (slowMs !== null || summary.ledger.completed > 0) this.responseMs = slowMs ?? 0
     this.#workloads.forEach(({ spec }, i) => {
       const { ledger, metrics, responseTime } = summary.scenarios?.[i] ?? summary
       // A user who stays completes a visit only by failing.
@@ -183,6 +205,21 @@ export class LevelLoads {
       const meanMs = Math.max(plannedMs ?? 0, mean ?? 0, earlierMs)
       this.#visits[i] = { meanMs, longMs: Math.max(meanMs, p90 ?? 0), isKnown: true }
     })
+  }
+
+  /**
+   * The time of the visits that have ended in a period, divided by the time that their users have spent in it. It is not 1 if
+   * the period cuts more visits at one end than at the other, and its throughput is then off by that factor.
+   */
+  balanceOf(summary: Summary): number {
+    let [endedMs, spentMs] = [0, 0]
+    for (const [i, { spec }] of this.#workloads.entries()) {
+      const { ledger, run } = summary.scenarios?.[i] ?? summary
+      if (!isClosed(spec.load) || mayStay(spec)) continue
+      endedMs += ledger.completed * this.#visits[i]!.meanMs
+      spentMs += (run.users ?? 0) * run.durationMs
+    }
+    return spentMs === 0 ? 1 : endedMs / spentMs
   }
 
   /** Pools consist of users, so they grow when the search raises users. */

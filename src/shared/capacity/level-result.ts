@@ -1,10 +1,10 @@
 import { roundedRate } from '../format.ts'
 import { msg } from '../messages/en/results.ts'
 import { Message, messageOfField } from '../messages/message.ts'
-import type { CapacityHold, CapacityView, OwnLimit } from '../results/capacity.ts'
+import type { CapacityHold, CapacityView, ModelFigures, OwnLimit, SearchTotal } from '../results/capacity.ts'
 import { CAUSES } from '../results/ending.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
-import type { Summary } from '../results/summary.ts'
+import type { StreamResult, Summary } from '../results/summary.ts'
 import { causeOfLoad, endedWithoutResponse } from '../results/outcome.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
@@ -18,6 +18,7 @@ import { ratePeriod } from '../task/workload/visit-length.ts'
 import type { RunPeriodView } from '../results/run.ts'
 import { failureRate } from '../results/failed-requests.ts'
 import { taskAndScenarios } from '../task/parts.ts'
+import { answersIn } from './falling-behind.ts'
 
 /** What the measurement of a level says. */
 
@@ -98,7 +99,7 @@ export function figuresOf(
   summary: Summary,
   { counted, shownPer }: Pick<CapacityView, 'counted' | 'shownPer'>,
 ): Omit<CapacityHold, 'rate' | 'runId' | 'outcome'> {
-  const { rate, responseTime, ledger, run } = summary
+  const { rate, responseTime, ledger, run, stream } = summary
   const own = summary.steps.filter(({ name }) => name === counted)
   const steps = own.length > 0 ? own : stepsOf(summary).filter(({ name }) => name === counted)
   const givenUp = (summary.requests.queues ?? []).reduce((sum, queue) => sum + queue.givenUp, 0)
@@ -112,12 +113,38 @@ export function figuresOf(
     achievedRate: rate.achieved,
     throughput: roundedRate((1000 * successes) / run.durationMs, rate.shownPer ?? shownPer),
     ...(summary.stream?.held && { connections: summary.stream.held.mostOpen }),
+    responses: answersIn(summary),
+    ...(stream?.firstText !== undefined && { model: modelFigures(stream) }),
     p50: responseTime.p50,
     p95: responseTime.p95,
     p99: responseTime.p99,
     errorRate: summary.stream?.held === undefined ? failureRate(ledger) : judgedErrorRate(summary),
     thresholds: allThresholds(summary),
   }
+}
+
+function modelFigures(stream: StreamResult): ModelFigures {
+  const { firstText, tokenGap, tokensPerSecond, tokenRate, promptTokenRate, promptLength, answerLength } = stream
+  return {
+    firstTextP50: firstText?.p50 ?? null,
+    firstTextP95: firstText?.p95 ?? null,
+    tokenGapP50: tokenGap?.p50 ?? null,
+    tokenGapP95: tokenGap?.p95 ?? null,
+    speedP50: tokensPerSecond?.p50 ?? null,
+    tokenRate: tokenRate ?? null,
+    promptTokenRate: promptTokenRate ?? null,
+    promptLength: promptLength?.mean ?? null,
+    answerLength: answerLength?.mean ?? null,
+  }
+}
+
+/** @param whole the result of the run that has sent all levels. */
+export function totalOf({ requests, stream: { tokens, promptTokens } = {} as StreamResult }: Summary): SearchTotal {
+  return { requests: requests.sent, ...(tokens !== undefined && { tokens }), ...(promptTokens !== undefined && { promptTokens }) }
+}
+
+export function hasFailedTeardown({ status, ending }: Summary): boolean {
+  return status === 'finished' && ending.causeOfLoad !== undefined
 }
 
 /** Unlike the ledger, the threshold counts the visits of users who still hold their connections. Every search has it. */

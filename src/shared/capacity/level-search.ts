@@ -10,6 +10,19 @@ import type { CapacityBounds, OwnLimit } from '../results/capacity.ts'
  * that fails below a level that has passed in full.
  */
 
+/** Chooses the next level from the results so far. */
+export interface Levels {
+  /** The level to test; null when there is none left. */
+  next: number | null
+  /** Whether {@link next} is unlikely to be the answer, so that a brief measurement will do if it passes. */
+  readonly mayBeBrief: boolean
+  readonly bounds: CapacityBounds
+  /** How many levels will probably follow {@link next}. It is a minimum while one end of the range is unknown. */
+  readonly levelsLeft: { count: number; isMinimum: boolean }
+  /** Records the limit that the level {@link next} has run into; null if it passed. */
+  record(by: 'target' | OwnLimit | null, isBrief?: boolean): void
+}
+
 export interface LevelRange {
   first: number
   lowest: number
@@ -58,8 +71,7 @@ const TOLERATED = 1.018
 /** After so many levels between a pass and a failure, each keeps a growing distance from both. */
 const TRUSTED_ESTIMATES = 3
 
-export class LevelSearch {
-  /** The level to test; null when the search is complete. */
+export class LevelSearch implements Levels {
   next: number | null
   readonly #range: LevelRange
   readonly #estimate: Estimate
@@ -84,7 +96,6 @@ export class LevelSearch {
     return this.#passes[0]?.level ?? null
   }
 
-  /** Whether {@link next} is unlikely to be the answer, so that a brief measurement will do if it passes. */
   get mayBeBrief(): boolean {
     const [level, [miss]] = [this.next!, this.#misses]
     if (level === this.#holds || level === this.#range.highest) return false
@@ -98,8 +109,7 @@ export class LevelSearch {
     return { holds: this.#answer ?? this.#holds, failsAt: failed?.level ?? null, limitedBy }
   }
 
-  /** How many levels will probably follow {@link next}. It is a minimum while one end of the range is unknown. */
-  get levelsLeft(): { count: number; isMinimum: boolean } {
+  get levelsLeft(): Levels['levelsLeft'] {
     const [miss] = this.#misses
     if (miss === undefined || this.#holds === null)
       return { count: this.next === this.#range.highest ? 0 : 2, isMinimum: true }
@@ -110,7 +120,6 @@ export class LevelSearch {
     }
   }
 
-  /** Records the limit that the level {@link next} has run into; null if it passed. */
   record(by: Miss['by'] | null, isBrief = false): void {
     const level = this.next!
     const higher = this.#passes.filter((one) => one.level > level && !one.isBrief)

@@ -26,7 +26,7 @@ export interface SearchLoad {
   measure(changes: Record<string, LoadChange>, isOver: (period: RunPeriodView) => boolean): Promise<MeasuredPeriod>
   /** Stores a period as a run of `spec`, and returns its summary with points. */
   keep(period: RunPeriodView, spec: TaskSpec): Promise<Summary>
-  /** Ends the load, and waits for the last visits and the teardown. Returns the summary of the run if that has failed. */
+  /** Ends the load, and waits for the last visits and the teardown. Returns the result of all the load, if there is one. */
   end(): Promise<Summary | null>
 }
 
@@ -66,6 +66,11 @@ const QUEUE_PART = 0.25
  * time passes. Before the first level, only their pauses are known.
  */
 const STRETCH = { first: 3, brief: 1.1, full: 1.5 }
+/**
+ * If responses take over `slowShare` of a measurement, one more or less changes its throughput. It then goes on for up to so
+ * many `visits`, until the throughput is within `tolerance` of what their times imply, or as near as whole seconds allow.
+ */
+const BALANCE = { slowShare: 0.05, visits: 2, tolerance: 0.01, stepMs: 500 }
 
 /** How long the load of a level builds up and settles, and how long it is measured if there are enough responses. */
 export function phasesOfLevel(
@@ -97,15 +102,20 @@ export class LevelTest {
   readonly #holdMs: number
   readonly #onProgress: (phase: CapacityProgress['phase'], levelLeftMs: number) => void
   readonly #queue: QueueWatch
-  #levels = 0
+  readonly #isSweep: boolean
+  /** The level that was tested last. */
+  #last: number | null = null
   #wasOverloaded = false
 
+  /** @param isSweep the figures of each level count, so it is measured in full even if it fails. */
   constructor(
     load: Pick<SearchLoad, 'measure'>,
     loads: LevelLoads,
     holdMs: number,
     onProgress: (phase: CapacityProgress['phase'], levelLeftMs: number) => void,
+    isSweep = false,
   ) {
+    this.#isSweep = isSweep
     this.#load = load
     this.#loads = loads
     this.#holdMs = holdMs
@@ -128,31 +138,22 @@ export class LevelTest {
   }
 
   /** Finds out with a few users how long a visit takes, so that the others can be spread over that time. */
-  async learnVisits(level: number): Promise<void> {
-    if (this.#loads.knowsVisits) return
+  async learnVisits(level: number, first: number): Promise<void> {
+    // Without pauses, a visit takes as long as its responses.
+    const needsResponse = this.#isSweep && first > level && !this.#loads.onlyStays
+    const isKnown = (): boolean => this.#loads.knowsVisits && (!needsResponse || this.#loads.responseMs !== null)
+    if (isKnown()) return
     await this.#period(level, false, (_, ms) => {
       this.#onProgress('starting', Math.max(this.levelMs(), 3 * ms))
-      return this.#loads.knowsVisits || ms >= LONGEST_WAIT_MS
+      return isKnown() || ms >= LONGEST_WAIT_MS
     })
   }
 
   /** @param mayBeBrief the level only shows the way, so it ends as soon as it seems to pass. */
   async test(level: number, mayBeBrief: boolean): Promise<TestedLevel> {
     if (this.#loads.onlyStays) return this.#testStaying(level, mayBeBrief)
-    const stretch = STRETCH[this.#levels++ === 0 ? 'first' : mayBeBrief ? 'brief' : 'full']
-    const mostMs = this.#loads.knowsVisits ? stretch * this.#phases(mayBeBrief).settleMs : LONGEST_WAIT_MS
     const rampMs = this.#loads.rampMsTo(level)
-    const settling = await this.#period(level, true, (summary, ms) => {
-      const { settleMs, measureMs } = this.#phases(mayBeBrief)
-      const leftMs = Math.max(rampMs, Math.min(mostMs, settleMs)) - ms
-      this.#onProgress('settling', Math.max(0, leftMs) + measureMs)
-      return (
-        (leftMs <= 0 && this.#loads.knowsVisits) ||
-        ms >= Math.max(rampMs, mostMs) ||
-        isDown(summary) ||
-        hasHitErrorLimit(summary)
-      )
-    })
+    const settling = await this.#settle(level, mayBeBrief)
     const mayBeInStep = this.#wasOverloaded && rampMs > SETTLE_MS
     this.#wasOverloaded = false
     if (hasHitErrorLimit(settling.summary)) return settling
@@ -166,6 +167,32 @@ export class LevelTest {
         return ms >= restMs || hasHitErrorLimit(summary)
       })
     return this.#measure(level, mayBeBrief)
+  }
+
+  /**
+   * Changes the load, and waits until it has built up. A request counts when it ends. So slow ones that began under an
+   * earlier load must end first: as many as were in progress when the last user came, and for as long as they take.
+   */
+  #settle(level: number, mayBeBrief: boolean): Promise<MeasuredPeriod> {
+    const [loads, last, rampMs] = [this.#loads, this.#last, this.#loads.rampMsTo(level)]
+    this.#last = level
+    // The steps of a sweep can be of any size, and times can grow with the load.
+    const later = this.#isSweep ? (STRETCH.first * level) / (last ?? level) : STRETCH[mayBeBrief ? 'brief' : 'full']
+    const longestMs = (): number => (last === null ? STRETCH.first : later) * this.#phases(mayBeBrief).settleMs
+    let mostMs = !loads.knowsVisits ? LONGEST_WAIT_MS : loads.responseMs === null ? undefined : longestMs()
+    let toEnd: number | undefined
+    return this.#period(level, true, (summary, ms, inFlight) => {
+      const [{ settleMs, measureMs }, { responseMs }] = [this.#phases(mayBeBrief), loads]
+      if (responseMs !== null) mostMs ??= longestMs()
+      if (ms >= rampMs) toEnd ??= summary.ledger.completed + inFlight
+      const waits = !mayBeBrief && (this.#isSweep || (responseMs ?? 0) >= SETTLE_MS)
+      const wantedMs = Math.max(settleMs, waits ? rampMs + (responseMs ?? 0) : 0)
+      const limitMs = Math.max(rampMs, Math.min(LONGEST_WAIT_MS, mostMs ?? Infinity))
+      this.#onProgress('settling', Math.max(0, Math.min(limitMs, wantedMs) - ms) + measureMs)
+      const haveEnded = !waits || loads.mayStay || summary.ledger.completed >= (toEnd ?? Infinity)
+      const isSettled = ms >= Math.max(rampMs, wantedMs) && haveEnded && loads.knowsVisits && responseMs !== null
+      return isSettled || ms >= limitMs || isDown(summary) || hasHitErrorLimit(summary)
+    })
   }
 
   /**
@@ -198,6 +225,7 @@ export class LevelTest {
   async #measure(level: number, mayBeBrief: boolean): Promise<TestedLevel> {
     const [wantedMs, briefMs, { visitMs }] = [this.#measureMs, this.#phases(true).measureMs, this.#loads]
     let isBrief = false
+    let enoughMs: number | undefined
     const measured = await this.#period(level, false, (summary, ms) => {
       const [share, isMet] = [shareOfEnough(summary), allThresholds(summary).every(({ ok }) => ok)]
       const plannedMs = Math.min(PATIENCE * wantedMs, Math.max(wantedMs, ms / share))
@@ -206,7 +234,8 @@ export class LevelTest {
       // In a second or two, one short stall would decide.
       if (ms < SETTLE_MS && !isMet) return false
       if (responsesOf(summary) < FEWEST_RESPONSES) return ms >= Math.max(plannedMs, LONGEST_WAIT_MS)
-      if (ms >= plannedMs || ms < briefMs) return ms >= plannedMs
+      if (ms >= plannedMs) return !isMet && !this.#isSweep ? true : this.#isBalanced(summary, (enoughMs ??= ms))
+      if (ms < briefMs || this.#isSweep) return false
       const { fromMs = 0, toMs = 0 } = this.#queue.behind(summary) ?? {}
       isBrief = mayBeBrief && isMet && toMs === 0 && seemsToPass(summary)
       const isFarBehind = toMs - fromMs >= FAR_BEHIND_MS
@@ -214,6 +243,31 @@ export class LevelTest {
     })
     if (responsesOf(measured.summary) === 0) throw new AppError('cannot-start', msg('capacity.nothingMeasured'))
     return { ...measured, isBrief, behind: this.#queue.behind(measured.summary) }
+  }
+
+  /** See {@link BALANCE}. @param enoughMs since when the measurement has been long enough. */
+  #isBalanced(summary: Summary, enoughMs: number): boolean {
+    const [loads, ms] = [this.#loads, summary.run.durationMs]
+    if ((loads.responseMs ?? 0) < Math.max(1000, BALANCE.slowShare * ms)) return true
+    const tolerance = Math.max(BALANCE.tolerance, BALANCE.stepMs / ms)
+    return Math.abs(loads.balanceOf(summary) - 1) <= tolerance || ms >= enoughMs + BALANCE.visits * loads.visitMs
+  }
+
+  get #recoveryMs(): number {
+    return Math.max(RECOVERY.ms, RECOVERY.measurements * this.#measureMs)
+  }
+
+  /** Sends nothing until the target has answered all that it has got. False if it does not. */
+  async drain(leastMs = 0): Promise<boolean> {
+    const [checkMs, limitMs] = [Math.min(SETTLE_MS, this.#holdMs), this.#recoveryMs]
+    let [answers, hasQueue] = [0, false]
+    await this.#period(0, false, (summary, ms, inFlight) => {
+      this.#onProgress('recovering', Math.max(0, leastMs - ms) + checkMs + this.levelMs())
+      // Without load, responses come from the queue.
+      hasQueue = answers < (answers = answersIn(summary)) || (inFlight > 0 && !this.#loads.mayStay)
+      return ms >= leastMs && (!hasQueue || ms >= limitMs)
+    })
+    return !hasQueue
   }
 
   /**
@@ -226,18 +280,12 @@ export class LevelTest {
   async recover(wanted: number, lowest: number, isUrgent: boolean, passed?: Summary): Promise<boolean> {
     const level = wanted > 0 ? Math.max(lowest, wanted) : 0
     this.#wasOverloaded = true
-    const [checkMs, limitMs] = [
-      Math.min(SETTLE_MS, this.#holdMs),
-      Math.max(RECOVERY.ms, RECOVERY.measurements * this.#measureMs),
-    ]
-    const drainMs = level === 0 ? this.#measureMs : this.#loads.rampMs
-    let answers = 0
-    if (drainMs > 0)
-      await this.#period(level, level > 0 && !isUrgent, (summary, ms) => {
-        this.#onProgress('recovering', Math.max(0, drainMs - ms) + checkMs + this.levelMs())
-        // Without load, responses come from the queue.
-        const hasQueue = level === 0 && answers < (answers = answersIn(summary)) && ms < limitMs
-        return ms >= drainMs && !hasQueue
+    const [checkMs, limitMs, { rampMs }] = [Math.min(SETTLE_MS, this.#holdMs), this.#recoveryMs, this.#loads]
+    if (level === 0) await this.drain(this.#measureMs)
+    else if (rampMs > 0)
+      await this.#period(level, !isUrgent, (_, ms) => {
+        this.#onProgress('recovering', Math.max(0, rampMs - ms) + checkMs + this.levelMs())
+        return ms >= rampMs
       })
     // A level that has passed only as a burst can be far above the limit, so the load falls further after each check.
     const least = Math.max(lowest, level * RECOVERY.leastPart)
@@ -258,13 +306,13 @@ export class LevelTest {
   #period(
     level: number,
     isGradual: boolean,
-    isOver: (summary: Summary, ms: number) => boolean,
+    isOver: (summary: Summary, ms: number, inFlight: number) => boolean,
   ): Promise<MeasuredPeriod> {
     this.#queue.beginPeriod()
-    return this.#load.measure(this.#loads.changesTo(level, isGradual), ({ summary }) => {
+    return this.#load.measure(this.#loads.changesTo(level, isGradual), ({ summary, inFlight }) => {
       this.#queue.add(summary)
       this.#loads.learn(summary)
-      return isOver(summary, summary.run.durationMs)
+      return isOver(summary, summary.run.durationMs, inFlight)
     })
   }
 }

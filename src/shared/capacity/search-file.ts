@@ -25,6 +25,8 @@ const level = z.looseObject({
   achievedRate: figure,
   throughput: z.number().optional(),
   connections: z.number().optional(),
+  responses: z.number().optional(),
+  model: z.record(z.string(), figure).optional(),
   p95: figure.optional(),
   p99: figure,
   errorRate: figure,
@@ -49,6 +51,8 @@ const search = z.looseObject({
     .looseObject({ servers: z.array(text), warnings: z.array(z.looseObject({ text, messages })) })
     .optional(),
   by: z.enum(['users', 'rate']).optional(),
+  levels: z.array(z.number()).max(1000).optional(),
+  total: z.record(z.string(), z.number()).optional(),
   planned: z.number().optional(),
   unit: z.enum(['req/s', 'iter/s']),
   shownPer: z.enum(['s', 'm', 'h']).optional(),
@@ -68,7 +72,7 @@ const search = z.looseObject({
   diagnosis: z.looseObject({ findings: z.array(z.looseObject({ text, sentence: message })) }).optional(),
 })
 
-/** Parses what `stampede capacity --json` has written. Throws AppError `bad-input`. */
+/** Parses what `stampede capacity --json` or `stampede sweep --json` has written. Throws AppError `bad-input`. */
 export function parseSearch(written: string, path: string): CapacityView {
   requireJsonWithin(written, RESULT_LIMITS, path)
   try {

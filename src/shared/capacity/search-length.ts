@@ -9,6 +9,7 @@ export interface SearchInputs {
   holdMs: number
   fromRate?: number | undefined
   ceiling?: number | undefined
+  levels?: readonly number[] | undefined
 }
 
 /** Means of simulated searches: the levels up to the first failure, and those that follow. */
@@ -28,8 +29,10 @@ export function searchLengthText(plan: SearchPlan, input: SearchInputs, loads = 
   }
   const brief = Math.min(LEVELS.brief, 1 + Math.max(0, Math.log2(highest / first)))
   // The load falls once, and the target recovers.
-  const ms = brief * levelMs(true) + loads.visitMs + LEVELS.full * levelMs(false)
+  const searchMs = brief * levelMs(true) + loads.visitMs + LEVELS.full * levelMs(false)
+  const ms = input.levels === undefined ? searchMs : input.levels.length * levelMs(false)
   const stepMs = ms < 60_000 ? 5000 : ms < 300_000 ? 15_000 : 60_000
   const time = formatDuration(Math.round(ms / stepMs) * stepMs)
+  if (input.levels !== undefined) return msg('sweep.length', { time })
   return msg(loads.knowsVisits ? 'capacity.length' : 'capacity.length.unknownVisits', { time })
 }

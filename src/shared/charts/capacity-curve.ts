@@ -8,9 +8,10 @@ import {
   type LevelFigure,
   type SearchWords,
 } from '../results/views/capacity-levels.ts'
+import { tradeOffs, type TradeOff } from '../results/views/level-figures.ts'
 import { decadesAround, decadeTicks, linearTicks } from '../ticks.ts'
 
-/** One figure of a search over the load, laid out for an SVG. The screen and the report draw the same. */
+/** One figure of a search over the load or the throughput, laid out for an SVG. The screen and the report draw the same. */
 export interface CurvePanel {
   name: string
   viewBox: string
@@ -31,11 +32,55 @@ const SHAPES = {
   untrusted: 'm0-3l3 5.5h-6z',
 }
 
-/** The deciding goal and the throughput. Empty until a level is judged. */
+/**
+ * The deciding goal and the throughput over the load, and for a sweep or a language model the times over the throughput.
+ * Empty until a level is judged.
+ */
 export function capacityCurve(view: CapacityView, words: SearchWords): CurvePanel[] {
   if (view.holds.every(({ outcome }) => outcome === null)) return []
   const [throughput, goal] = levelFigures(view, words)
-  return [goal!, throughput!].map((figure) => panelOf(view, figure, words))
+  const curves = tradeOffs(view, words).map((one) => tradeOffPanel(view, one, words))
+  const overLoad = (figure: LevelFigure | undefined): CurvePanel => panelOf(view, figure!, words)
+  if (view.levels === undefined) return [overLoad(goal), overLoad(throughput), ...curves]
+  return [...curves, overLoad(throughput), overLoad(goal)].slice(0, 2)
+}
+
+function tradeOffPanel(view: CapacityView, { name, x: across, y: up, points }: TradeOff, words: SearchWords): CurvePanel {
+  const max = 1.12 * Math.max(...points.map(({ x }) => x)) || 1
+  const xAt = (value: number): number => between(LEFT, RIGHT, value / max)
+  const y = valueAxis(points.map((point) => point.y), up)
+  const panel = emptyPanel(name, y, up, words)
+  const { labels, marks, paths } = panel
+  for (const tick of linearTicks(max, 6))
+    labels.push({ kind: '', x: xAt(tick), y: BOTTOM + 16, anchor: 'middle', text: across.tick(tick) })
+  labels.push({ kind: '', x: (LEFT + RIGHT) / 2, y: HEIGHT - 5, anchor: 'middle', text: across.name })
+  const named: { x: number; y: number }[] = []
+  for (const { hold, ...point } of points) {
+    const [at, load, { tone, key }] = [{ x: xAt(point.x), y: y.at(point.y) }, levelName(view, hold.rate, words), levelMark(view, hold)]
+    const title = [load, across.text(point.x), up.text(point.y), words(key)].join(' · ')
+    marks.push({ tone, d: `M${at.x} ${at.y}${SHAPES[hold.outcome!]}`, title })
+    if (named.some((other) => Math.abs(other.x - at.x) < 56 && Math.abs(other.y - at.y) < 13)) continue
+    named.push(at)
+    labels.push({ kind: 'name', x: at.x - 6, y: at.y - 7, anchor: at.x < LEFT + 50 ? 'start' : 'end', text: load })
+  }
+  const line = points.flatMap(({ hold, ...point }) => (hold.outcome === 'untrusted' ? [] : `${xAt(point.x)} ${y.at(point.y)}`))
+  if (line.length > 1) paths.push({ kind: 'line accent', d: `M${line.join('L')}` })
+  return panel
+}
+
+/** With the grid and the limit of the figure. */
+function emptyPanel(name: string, y: Axis, { tick, limit }: LevelFigure, words: SearchWords): CurvePanel {
+  const panel: CurvePanel = { name, viewBox: `0 0 ${WIDTH} ${HEIGHT}`, paths: [], labels: [], marks: [] }
+  const { paths, labels } = panel
+  const across = (value: number): string => `M${LEFT} ${y.at(value)}H${RIGHT}`
+  paths.push({ kind: 'grid', d: y.ticks.map(across).join('') })
+  for (const value of y.ticks)
+    labels.push({ kind: '', x: LEFT - 8, y: y.at(value) + 4, anchor: 'end', text: tick(value) })
+  if (limit === undefined) return panel
+  const text = words('capacity.goalLine', { limit: tick(limit) })
+  paths.push({ kind: 'threshold', d: across(limit) })
+  labels.push({ kind: 'threshold-name', x: LEFT + 4, y: y.at(limit) - 5, anchor: 'start', text })
+  return panel
 }
 
 function panelOf(view: CapacityView, figure: LevelFigure, words: SearchWords): CurvePanel {
@@ -50,15 +95,11 @@ function panelOf(view: CapacityView, figure: LevelFigure, words: SearchWords): C
       figure,
     ),
   ]
-  const panel: CurvePanel = { name: figure.name, viewBox: `0 0 ${WIDTH} ${HEIGHT}`, paths: [], labels: [], marks: [] }
+  const panel = emptyPanel(figure.name, y, figure, words)
   const { paths, labels, marks } = panel
-  const across = (value: number): string => `M${LEFT} ${y.at(value)}H${RIGHT}`
   const centred = (at: number, top: number, text: string, kind = ''): void =>
     void labels.push({ kind, x: at, y: top, anchor: 'middle', text })
 
-  paths.push({ kind: 'grid', d: y.ticks.map(across).join('') })
-  for (const tick of y.ticks)
-    labels.push({ kind: '', x: LEFT - 8, y: y.at(tick) + 4, anchor: 'end', text: figure.tick(tick) })
   for (const tick of x.ticks) centred(x.at(tick), BOTTOM + 16, shortTick(tick * x.factor))
   const unit = unitPer(view.unit, view.shownPer)
   centred((LEFT + RIGHT) / 2, HEIGHT - 5, words(view.by === 'users' ? 'capacity.byUsers' : 'capacity.loadIn', { unit }))
@@ -71,11 +112,6 @@ function panelOf(view: CapacityView, figure: LevelFigure, words: SearchWords): C
     paths.push({ kind: 'event', d: `M${x.at(planned)} ${TOP}V${BOTTOM}` })
     const isCrowded = holds !== null && Math.abs(x.at(holds) - x.at(planned)) < 70
     centred(x.at(planned), TOP + (isCrowded ? 8 : -6), words('capacity.planned'), 'name')
-  }
-  if (figure.limit !== undefined) {
-    const text = words('capacity.goalLine', { limit: figure.tick(figure.limit) })
-    paths.push({ kind: 'threshold', d: across(figure.limit) })
-    labels.push({ kind: 'threshold-name', x: LEFT + 4, y: y.at(figure.limit) - 5, anchor: 'start', text })
   }
   // Of a repeated level, the line takes the last result, as the search does.
   const line = new Map<number, string>()

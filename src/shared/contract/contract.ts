@@ -201,8 +201,8 @@ export interface Api
   'proto.read'(input: { files: { name: string; text: string }[] }): Promise<{ descriptor: string; methods: string[] }>
 
   /**
-   * Starts a search for the highest load at which all thresholds of a task are met. Each level is stored as a run.
-   * Throws `conflict` if a search is already running.
+   * Starts a search for the highest load at which all thresholds of a task are met, or with `levels` a sweep of
+   * these loads. Each level is stored as a run. Throws `conflict` if a search is already running.
    */
   'capacity.start'(input: CapacityInput): Promise<CapacityView>
   /** Stops the search and keeps its results so far. */
@@ -563,6 +563,10 @@ export interface CapacityInput {
   id: string
   fromRate?: number
   ceiling?: number
+  /** Instead of `fromRate` and `ceiling`: the loads of a sweep, from the lowest to the highest. */
+  levels?: number[]
+  /** The period in which rates are shown. Default: that of the task. */
+  shownPer?: 's' | 'm' | 'h'
   holdMs?: number
   environment?: string
 }

@@ -8,7 +8,7 @@ import type { ThresholdResult } from './summary.ts'
 
 /**
  * Capacity: the highest load that a target keeps up with, and at which all thresholds of a task are met. A search tests one level of load after another.
- * A level is a total of virtual users, or of iterations per second. Fields named `rate` hold either.
+ * A sweep is a search whose levels are given. A level is a total of virtual users, or of iterations per second. Fields named `rate` hold either.
  */
 
 /** Result of testing one level. `untrusted`: it says nothing about the target, see {@link OwnLimit}. */
@@ -55,6 +55,10 @@ export interface CapacityHold {
   connections?: number
   /** If it has failed and some users got no connection: how many had one. */
   onlyConnected?: number
+  /** How many responses the times are of. */
+  responses?: number
+  /** Only for a language model. */
+  model?: ModelFigures
   /** Percentiles of the response time, ms. */
   p50: number | null
   p95?: number | null
@@ -66,6 +70,19 @@ export interface CapacityHold {
   /** Only for the answer and the lowest level that failed: the steps and transactions, and the series of the monitors. */
   steps?: { name: string; requests: number; errorRate: number | null; p50: number | null; p95: number | null }[]
   monitored?: (SeriesInfo & { mean: number; max: number })[]
+}
+
+/** From `StreamResult`. Times are in ms, and lengths are the mean tokens of one request. Null: not measured. */
+export type ModelFigures = Record<
+  `${'firstText' | 'tokenGap'}P${50 | 95}` | 'speedP50' | 'tokenRate' | 'promptTokenRate' | 'promptLength' | 'answerLength',
+  number | null
+>
+
+/** All that a search has sent and got, also while its levels settled. */
+export interface SearchTotal {
+  requests: number
+  tokens?: number
+  promptTokens?: number
 }
 
 export type LevelThreshold = ThresholdResult & { scenario?: string }
@@ -91,6 +108,8 @@ export interface CapacityView {
   preparation?: Preparation
   target: string
   by: SearchBy
+  /** Only for a sweep: its loads, from the lowest to the highest. */
+  levels?: number[]
   /** The task's own load, if it is known in the terms of `by`. */
   planned?: number
   /** Unit of all rates in this view. */
@@ -116,6 +135,8 @@ export interface CapacityView {
   visits?: MessageData[]
   /** What to keep in mind when reading the result. */
   notes?: MessageData[]
+  /** Set when the load has ended. */
+  total?: SearchTotal
   /** Set at the end, if at least two levels were tested. */
   diagnosis?: SearchDiagnosis
 }

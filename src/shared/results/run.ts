@@ -152,6 +152,8 @@ export interface RunPeriodView {
   summary: Summary
   /** The names of the `HoldingLimits` that were reached. */
   limits: string[]
+  /** The iterations in progress now, whenever they began. */
+  inFlight: number
 }
 
 /** What the live screen shows of one scenario. */

@@ -20,7 +20,7 @@ import { SOCKETS_NOTICE } from '../../app/cluster/socket-check.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 
-/** `stampede capacity`: prints its progress on stderr and the result on stdout. Resolves with the exit code. */
+/** `stampede capacity` and `stampede sweep`: prints the progress on stderr and the result on stdout. Resolves with the exit code. */
 export async function capacity(target: string | undefined, flags: RunFlags, entries: Entries): Promise<number> {
   const outputs = new SearchOutputs(flags)
   let input: SearchInput

@@ -34,11 +34,12 @@ export async function explain(
 ): Promise<number> {
   const flags: RunFlags = command.opts()
   const { spec } = announced(await prepare(flags), flags)
-  const search = command.name() === 'capacity' ? searchInput(spec, flags) : null
+  const search = flags.hold !== undefined ? searchInput(spec, flags) : null
   for (const option of command.options.filter((candidate) => !candidate.hidden)) {
     const name = option.attributeName()
     // Commander stores --no-color as color = false.
-    const value: unknown = option.negate ? command.getOptionValue(name) === false : command.getOptionValue(name)
+    const given: unknown = (name === flags.by && flags.levels) || command.getOptionValue(name)
+    const value = option.negate ? given === false : given
     const source = command.getOptionValueSource(name)
     if (value !== undefined && name !== 'explain' && !CLUSTER.has(name))
       process.stdout.write(

@@ -35,6 +35,7 @@ export const SYNONYMS: Readonly<Record<string, string>> = {
   'at the same moment': 'rendezvous, synchronizing timer, barrier, simultaneously, concurrently, same time, burst',
   capacity:
     'breaking point, breakpoint, maximum load, maximum user, max user, maximum throughput, upper bound, upper limit, saturation, server handle',
+  sweep: 'concurrency level, list of loads, step load, stepping, latency curve',
   'find the cause': 'bottleneck, response time/latency + increase/high/grow/spike/degrade',
   soak: 'endurance, long running',
   'rate is not reached':

@@ -23,7 +23,7 @@ export const VARIANT_FLAGS: FlagRow[] = [
   { flags: '--profile <kind>', text: "derive a smoke, stress, spike or soak test from the task's load" },
 ]
 
-/** The flags of `run`, `demo` and `capacity` by their heading, in the order in which `--help` lists them. */
+/** The flags of `run`, `demo`, `capacity` and `sweep` by their heading, in the order in which `--help` lists them. */
 export const FLAG_GROUPS: Record<string, FlagRow[]> = {
   'Common options:': [
     {

@@ -21,7 +21,8 @@ interface UnusedFlags {
 /** Without these, a gate would pass unjudged, or the load would go to another server. */
 const REFUSED = ['--fail-on', '--target', '--environment']
 
-const RUNS = ['run', 'demo', 'capacity']
+const SEARCHES = ['capacity', 'sweep']
+const RUNS = ['run', 'demo', ...SEARCHES]
 const CHANGES = ['stop', 'rate', 'users', 'scale', 'task stop', 'task rate', 'task delete']
 const RECORDS = ['import', 'record']
 const TASKS = ['task list', 'task show', 'task create', 'task start']
@@ -36,18 +37,19 @@ const OF_PASSWORD = ['--password-env', '--password-file']
 /** If several rows apply to a flag, the first gives the reason. */
 export const UNUSED_FLAGS: readonly UnusedFlags[] = [
   {
-    commands: ['capacity'],
+    commands: SEARCHES,
     flags: ['--duration', '--iterations', '--iterations-per-user', '--ramp', '--exclude-ramp', '--warmup', '--once'],
     why: msg('flags.searchLength'),
   },
-  { commands: ['capacity'], flags: ['--stage'], why: msg('flags.searchStages') },
-  { commands: ['capacity'], flags: ['--abort-on-fail'], why: msg('flags.searchAbort') },
+  { commands: SEARCHES, flags: ['--stage'], why: msg('flags.searchStages') },
+  { commands: SEARCHES, flags: ['--abort-on-fail'], why: msg('flags.searchAbort') },
   {
-    commands: ['capacity'],
+    commands: SEARCHES,
     flags: ['--ndjson', '--summary-export', '--baseline', '--fail-on', ...OF_K6_SUMMARY],
     why: msg('flags.searchOutput'),
   },
-  { commands: ['capacity'], flags: ['--profile'], why: msg('flags.searchProfile') },
+  { commands: SEARCHES, flags: ['--profile'], why: msg('flags.searchProfile') },
+  { commands: ['sweep'], flags: ['--scale'], why: msg('flags.searchProfile') },
   { commands: ['demo'], flags: ['--target', '--environment'], why: msg('flags.demo') },
   { commands: ['demo'], flags: ['--env', '--curl', '--server', '--select', '--config'], ...beside('--bottleneck') },
   {

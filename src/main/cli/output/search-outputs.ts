@@ -11,7 +11,7 @@ import { refuseFileOfLog } from './outputs.ts'
 import { ResultFile } from './result-file.ts'
 import { capacityText } from './search-text.ts'
 
-type Format = 'html' | 'json'
+type Format = 'html' | 'md' | 'json'
 
 /** Where the result of a capacity search goes: to stdout, and into the files of `--out`. */
 export class SearchOutputs {
@@ -28,7 +28,7 @@ export class SearchOutputs {
   open(): void {
     for (const output of this.#flags.out ?? []) {
       const [, format = formatOfFile(output), path = output] = /^([^=]*)=(.+)$/.exec(output) ?? []
-      if (format !== 'html' && format !== 'json')
+      if (format !== 'html' && format !== 'md' && format !== 'json')
         warningPrinter(this.#flags)(
           msg('text.placed', { place: `--out ${format ?? output}`, problem: msg('flags.searchOutput') }),
         )
@@ -44,7 +44,7 @@ export class SearchOutputs {
   async write(view: CapacityView): Promise<boolean> {
     const language = terminalLanguage(this.#flags.lang)
     const text = async (format: Format): Promise<string> =>
-      format === 'json' ? `${JSON.stringify(view)}\n` : exportSearch(view, VERSION, { language })
+      format === 'json' ? `${JSON.stringify(view)}\n` : exportSearch(view, VERSION, { language, format })
     process.stdout.write(
       this.#printed === null ? capacityText(view, language, this.#flags.color) : await text(this.#printed),
     )

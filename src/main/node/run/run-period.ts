@@ -11,6 +11,7 @@ import { summarize, type SummaryMeta } from '../../../shared/results/verdict/sum
 import type { HoldingLimits } from '../../../shared/results/counting/totals/reached-limits.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import { msg } from '../../../shared/messages/en/api.ts'
+import { sum } from '../../../shared/sum.ts'
 import { onlyWorkload } from '../../../shared/task/workload.ts'
 
 /** Longer than any period, ms. */
@@ -64,7 +65,8 @@ export class RunPeriod {
     const events = [...eventsSince(meta.events, fromMs), ...this.#events]
     const run = { ...meta.run, startedAt: meta.run.startedAt + fromMs }
     const summary = summarize(aggregate, { ...meta, run, events, status: 'finished', points: [] })
-    this.view = { number, fromMs, summary, limits: reached(aggregate.holdingLimits()) }
+    const inFlight = aggregate.recentSeconds.at(-1)?.point.inFlight ?? 0
+    this.view = { number, fromMs, summary, limits: reached(aggregate.holdingLimits()), inFlight }
   }
 }
 
@@ -94,7 +96,8 @@ export class ParentPeriod {
       { ...meta, run, events: eventsSince(meta.events, fromMs), points: [] },
       scenarios.map(({ scenario: name, period }) => ({ name, summary: period!.view!.summary })),
     )
-    return { number, fromMs, summary, limits: reached(this.#results.figures.holdingLimits()) }
+    const inFlight = sum(scenarios.map(({ period }) => period!.view!.inFlight))
+    return { number, fromMs, summary, limits: reached(this.#results.figures.holdingLimits()), inFlight }
   }
 }
 

@@ -13,8 +13,10 @@ import {
   levelMark,
   levelName,
   levelReason,
+  searchTitle,
   sortedLevels,
 } from '../../../shared/results/views/capacity-levels.ts'
+import { figureTable } from '../../../shared/results/views/level-figures.ts'
 import { limitTables } from '../../../shared/results/views/limit-tables.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { barsBlock, headlineBlock } from './difference-blocks.ts'
@@ -31,7 +33,7 @@ export interface Origin {
 /** Renders a search: the answer, then curve, findings, levels, and the steps and monitors at the limit. */
 export function capacityPage(view: CapacityView, language: Language, origin: Origin): { title: string; body: string } {
   const [words, common] = [wordsIn(language, searchText), reportWords(language)]
-  const title = words('capacity.of', { name: view.taskName })
+  const title = searchTitle(view, words)
   const { servers = [] } = view.preparation ?? {}
   const facts = [
     view.environment ?? [],
@@ -53,7 +55,8 @@ export function capacityPage(view: CapacityView, language: Language, origin: Ori
       ${notes.length > 0 && html`<ul class="warnings">${notes}</ul>`}</section>
     <div class="pair">${capacityCurve(view, words).map((panel, i) => card(`curve-${i}`, panel.name, plot(panel)))}</div>
     ${findings.length > 0 && card('findings', common('findings.title'), html`<ol class="findings">${findings}</ol>`)}
-    ${view.holds.length > 0 && levels(view, language)}
+    ${view.holds.length > 0 && view.levels === undefined && levels(view, language)}
+    ${figures(view, language)}
     ${limitTables(view, language).map((one) => card(one.id, one.title, table(one.title, one.heads, one.rows)))}
     ${madeBy(origin, language)}
   </main>`
@@ -98,13 +101,23 @@ function plot({ name, viewBox, paths, labels, marks }: CurvePanel): Markup {
     ${marks.map(({ tone, d, title }) => html`<path class="level ${tone}" d="${d}"><title>${title}</title></path>`)}</svg>`
 }
 
+function figures(view: CapacityView, language: Language): Markup | null {
+  const shown = figureTable(view, language)
+  if (shown === null) return null
+  const { title, heads, rows, notes } = shown
+  const cells = rows.map((row) =>
+    row.map(({ text, mark }) => (mark === undefined ? text : html`<span class="${mark.tone}">${mark.sign}</span> ${text}`)),
+  )
+  return card('figures', title, [table(title, heads, cells), ...notes.map((note) => html`<p class="note">${note}</p>`)])
+}
+
 function levels(view: CapacityView, language: Language, side?: 'before' | 'after'): Markup {
   const words = wordsIn(language, searchText)
-  const figures = levelFigures(view, words)
+  const columns = levelFigures(view, words)
   const heads = [
     words('capacity.load'),
     words('capacity.outcome'),
-    ...figures.map(({ name }) => name),
+    ...columns.map(({ name }) => name),
     words('capacity.why'),
   ]
   const rows = sortedLevels(view).map((hold) => {
@@ -112,7 +125,7 @@ function levels(view: CapacityView, language: Language, side?: 'before' | 'after
     return [
       levelName(view, hold.rate, words),
       html`<span class="${tone}" aria-hidden="true">${shape}</span> ${words(key)}`,
-      ...figures.map(({ text, valueAt }) => text(valueAt(hold))),
+      ...columns.map(({ text, valueAt }) => text(valueAt(hold))),
       levelReason(hold, language),
     ]
   })

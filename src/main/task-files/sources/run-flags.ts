@@ -106,10 +106,12 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   /** Flags of `k6 run` that apply only to scripts. */
   k6?: K6Flags
   explain?: boolean
-  /** Always set for `capacity`, whose search replaces the load of the task. */
+  /** Always set for `capacity` and `sweep`, which replace the load of the task. */
   hold?: string
   by?: string
   ceiling?: string
+  /** For `sweep`: the list that `--users` or `--rate` has given, as `by` says. */
+  levels?: string
   /** Number of other load nodes to wait for, and for how long. */
   workers?: string
   workersTimeout?: string

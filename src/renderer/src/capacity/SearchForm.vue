@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { useWholeTask } from '../composables/use-whole-task.ts'
 import { computed, reactive, shallowRef, watch } from 'vue'
+import type { CapacityInput } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { PERIOD_SECONDS, periodOf, plainNumber } from '../../../shared/format.ts'
 import type { Preview } from '../../../shared/task/preparation.ts'
@@ -8,7 +9,7 @@ import { searchLengthText } from '../../../shared/capacity/search-length.ts'
 import { searchPlan } from '../../../shared/task/running/search-plan.ts'
 import { searchPreview } from '../../../shared/task/running/search-preview.ts'
 import { isSearchTask } from '../../../shared/task/running/search-task.ts'
-import { readHold, readLevel } from '../../../shared/task/schema/search-level.ts'
+import { readHold, readLevel, readLevels } from '../../../shared/task/schema/search-level.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
 import ChoiceSelect from '../components/ChoiceSelect.vue'
@@ -25,7 +26,7 @@ import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import LoadedServers from '../components/LoadedServers.vue'
 
-/** The form for a new capacity search: the task, the range of its load, and how long to measure each level. */
+/** The form for a new capacity search or sweep: the task, the range or the list of its loads, and how long to measure each level. */
 const props = defineProps<{ task: string | null }>()
 const emit = defineEmits<{ started: [] }>()
 const [capacity, tasks, notices] = [useCapacity(), useTasks(), useNotices()]
@@ -42,7 +43,7 @@ const known = (id: string | null | undefined): string | undefined =>
 const firstId = known(props.task) ?? known(capacity.searches[0]?.taskId) ?? options.value[0]?.value ?? ''
 const UNCHANGED = { by: null, from: null, ceiling: '' }
 const form = reactive<CapacityForm>(
-  capacity.entered?.taskId === firstId ? { ...capacity.entered } : { ...UNCHANGED, taskId: firstId, hold: '20s' },
+  capacity.entered?.taskId === firstId ? { ...capacity.entered } : { ...UNCHANGED, taskId: firstId, levels: null, hold: '20s' },
 )
 const chosen = useWholeTask(() => known(form.taskId) ?? '')
 const spec = computed(() => chosen.task.value?.spec)
@@ -51,7 +52,7 @@ const mayPrepare = computed(
   () =>
     !chosen.listed.value?.spec.script ||
     form.taskId !== options.value[0]?.value ||
-    (props.task ?? form.by ?? form.from) !== null ||
+    (props.task ?? form.by ?? form.from ?? form.levels) !== null ||
     form.ceiling !== '',
 )
 const prepared = shallowRef<Preview | null>(null)
@@ -75,6 +76,14 @@ const terms = computed(() => [
   { value: 'users' as const, label: t('capacity.byUsers') },
   { value: 'rate' as const, label: t('capacity.byRate') },
 ])
+const kind = computed({
+  get: () => (form.levels === null ? 'search' : 'sweep'),
+  set: (chosen) => (form.levels = chosen === 'search' ? null : '1, 2, 4, 8'),
+})
+const kinds = computed(() => [
+  { value: 'search' as const, label: t('sweep.automatic') },
+  { value: 'sweep' as const, label: t('sweep.name') },
+])
 const rateUnit = computed(() => preview.value?.unit ?? 'iter/s')
 const unit = computed(() => (by.value === 'users' ? t('curve.users') : rateUnit.value))
 const thresholds = computed(() => preview.value?.[by.value].thresholds.join(', '))
@@ -90,6 +99,15 @@ function levelOf(text: string, field: string): number | undefined {
   return readLevel(text.trim(), by.value === 'users' ? 'users' : periodOf(rateUnit.value), field)
 }
 
+/** Throws AppError `bad-input`. */
+function typedLoads(): Omit<CapacityInput, 'id'> {
+  if (form.levels !== null)
+    return readLevels(form.levels, by.value === 'users' ? 'users' : periodOf(rateUnit.value), t('sweep.levels'))
+  const fromRate = from.value === ownLevel.value ? undefined : levelOf(from.value, t('capacity.from'))
+  const ceiling = levelOf(form.ceiling, t('capacity.ceiling'))
+  return { ...(fromRate !== undefined && { fromRate }), ...(ceiling !== undefined && { ceiling }) }
+}
+
 /** Infinity while its field is empty or incomplete. */
 function typedCeiling(): number {
   try {
@@ -103,9 +121,8 @@ function typedCeiling(): number {
 const estimate = computed(() => {
   if (spec.value === undefined || capacity.running !== null) return ''
   try {
-    const range = { fromRate: levelOf(from.value, ''), ceiling: levelOf(form.ceiling, '') }
     return sentenceText(
-      searchLengthText(searchPlan(enabledSpec(spec.value), by.value), { holdMs: readHold(form.hold, ''), ...range }),
+      searchLengthText(searchPlan(enabledSpec(spec.value), by.value), { holdMs: readHold(form.hold, ''), ...typedLoads() }),
     )
   } catch (error) {
     if (error instanceof AppError) return ''
@@ -121,16 +138,9 @@ async function start(): Promise<void> {
       if (form.taskId !== id) return
       prepared.value = read
     }
-    const fromRate = from.value === ownLevel.value ? undefined : levelOf(from.value, t('capacity.from'))
-    const ceiling = levelOf(form.ceiling, t('capacity.ceiling'))
+    const loads = typedLoads()
     capacity.entered = { ...form }
-    await capacity.start({
-      id,
-      by: by.value,
-      holdMs,
-      ...(fromRate !== undefined && { fromRate }),
-      ...(ceiling !== undefined && { ceiling }),
-    })
+    await capacity.start({ id, by: by.value, holdMs, ...loads })
     emit('started')
   } catch (error) {
     notices.showError(error)
@@ -152,7 +162,19 @@ async function start(): Promise<void> {
       <LabelledControl :label="t('capacity.by')">
         <SegmentedControl v-model="by" :options="terms" :label="t('capacity.by')" data-testid="capacity-by" />
       </LabelledControl>
+      <LabelledControl :label="t('sweep.kind')">
+        <SegmentedControl v-model="kind" :options="kinds" :label="t('sweep.kind')" data-testid="capacity-kind" />
+      </LabelledControl>
       <PlainField
+        v-if="form.levels !== null"
+        v-model="form.levels"
+        class="levels"
+        :label="t('sweep.levels')"
+        :unit="unit"
+        testid="capacity-levels"
+      />
+      <PlainField
+        v-if="form.levels === null"
         v-model="from"
         :placeholder="t('capacity.ownLoad')"
         :label="t('capacity.from')"
@@ -160,6 +182,7 @@ async function start(): Promise<void> {
         testid="capacity-from"
       />
       <PlainField
+        v-if="form.levels === null"
         v-model="form.ceiling"
         :label="t('capacity.ceiling')"
         :unit="unit"
@@ -176,11 +199,11 @@ async function start(): Promise<void> {
       >
         {{ t('capacity.stop') }}
       </AppButton>
-      <AppButton v-else type="submit" kind="go" data-testid="capacity-start">{{ t('capacity.start') }}</AppButton>
+      <AppButton v-else type="submit" kind="go" data-testid="capacity-start">{{ t(form.levels === null ? 'capacity.start' : 'sweep.start') }}</AppButton>
     </form>
     <p>
       <b v-if="estimate" data-testid="capacity-estimate">{{ estimate }}</b>
-      {{ t('capacity.how') }}
+      {{ t(form.levels === null ? 'capacity.how' : 'sweep.how') }}
       <span v-if="thresholds">{{ t('capacity.judgedBy', { thresholds }) }}</span>
     </p>
     <LoadedServers v-if="mayPrepare" :id="form.taskId" class="servers" @read="prepared = $event" />
@@ -205,6 +228,9 @@ async function start(): Promise<void> {
 /* Makes the fields as tall as the button beside them. */
 .form :deep(:is(.text-box, .trigger, .segments)) {
   height: 32px;
+}
+.form .levels {
+  flex-basis: 240px;
 }
 .form .hold {
   flex-basis: 96px;

@@ -4,6 +4,7 @@ import { useRouter } from 'vue-router'
 import { capacityCurve } from '../../../shared/charts/capacity-curve.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { answerNotes, answerTone, levelName, timeLeft } from '../../../shared/results/views/capacity-levels.ts'
+import { figureTable } from '../../../shared/results/views/level-figures.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
 import { useCommands } from '../composables/use-commands.ts'
@@ -14,6 +15,7 @@ import { useBridge } from '../stores/bridge.ts'
 import { useCapacity } from '../stores/capacity.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
+import FigureTable from './FigureTable.vue'
 import HoldPlot from './HoldPlot.vue'
 import HoldTable from './HoldTable.vue'
 import { savedLevel, taskAtLevel } from './task-at-level.ts'
@@ -25,6 +27,7 @@ const [tasks, notices, router, saveReport] = [useTasks(), useNotices(), useRoute
 const [bridge, { t, sentenceText, language }] = [useBridge(), useText()]
 
 const panels = computed(() => capacityCurve(props.search, t))
+const figures = computed(() => figureTable(props.search, language.value))
 const hasResult = computed(() => props.search.status !== 'running' && panels.value.length > 0)
 const saved = computed(() =>
   tasks.rows.some(({ task }) => task.id === props.search.taskId) ? savedLevel(props.search) : null,
@@ -120,9 +123,10 @@ async function save(level: number): Promise<void> {
     <CardBox v-for="(panel, i) in panels" :key="i" :title="panel.name"><HoldPlot :panel="panel" /></CardBox>
   </section>
   <FindingsCard v-if="search.diagnosis" :diagnosis="search.diagnosis" @show="showEvidence" />
-  <CardBox v-if="search.holds.length > 0" :title="t('capacity.holds')" :sub="search.target">
+  <CardBox v-if="search.holds.length > 0 && !search.levels" :title="t('capacity.holds')" :sub="search.target">
     <HoldTable :search="search" />
   </CardBox>
+  <CardBox v-if="figures" :title="figures.title" :sub="search.target"><FigureTable :table="figures" /></CardBox>
 </template>
 
 <style scoped>

@@ -52,7 +52,7 @@ useCommandItems(() => (props.hasCommands ? menu.value : []))
     />
     <td :class="isLive ? 'ok' : view && answerTone(view)">
       <span class="mark" aria-hidden="true">{{ isLive ? '●' : '↗' }}</span>
-      {{ t(isLive ? 'capacity.testing' : 'capacity.search') }}
+      {{ t(isLive ? 'capacity.testing' : view?.levels ? 'sweep.name' : 'capacity.search') }}
     </td>
     <td class="name">
       <RouterLink v-if="view" class="truncate" :to="answer" @click.stop>{{ entry.taskName }}</RouterLink>

@@ -68,6 +68,14 @@ export const runScreenText = {
   'capacity.noCeiling': { en: 'until it fails', 'zh-CN': '直到未通过' },
   'capacity.hold': { en: 'Measure for', 'zh-CN': '每档测量' },
   'capacity.start': { en: 'Find capacity', 'zh-CN': '开始查找' },
+  'sweep.kind': { en: 'Loads', 'zh-CN': '负载' },
+  'sweep.automatic': { en: 'Search', 'zh-CN': '自动查找' },
+  'sweep.levels': { en: 'Loads to test', 'zh-CN': '要测试的负载' },
+  'sweep.start': { en: 'Start sweep', 'zh-CN': '开始逐档测试' },
+  'sweep.how': {
+    en: 'Tests each of these loads, and shows throughput against response time.',
+    'zh-CN': '依次测试每档负载，并显示吞吐量与响应时间的关系。',
+  },
   'capacity.stop': { en: 'Stop', 'zh-CN': '停止' },
   'capacity.how': {
     en: 'Raises the load until a threshold is missed or the target falls behind, then narrows the limit down.',

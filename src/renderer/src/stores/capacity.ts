@@ -13,6 +13,8 @@ export interface CapacityForm {
   by: SearchBy | null
   from: string | null
   ceiling: string
+  /** The loads of a sweep; null for a search. */
+  levels: string | null
   hold: string
 }
 

@@ -154,10 +154,10 @@ export const start = {
   'flags.noCluster': 'No effect without --redis or STAMPEDE_REDIS_URL.',
   'flags.searchLength': 'No effect on how a search tests each level. Set the time for each with --hold.',
   'flags.searchStages': 'A search runs no stages, and only starts at their highest load. Use --rate or --users.',
-  'flags.searchProfile': 'No effect, because a search chooses its own loads.',
+  'flags.searchProfile': 'No effect, because a search or sweep sets its own loads.',
   'flags.searchAbort': 'No effect, because a search decides itself when a level has failed.',
   'flags.searchOutput':
-    'No effect on a search. Use --out with an .html or .json file for its result, and stampede report for one of its runs.',
+    'No effect on a search. Use --out with an .html, .md or .json file for its result, and stampede report for one of its runs.',
   'flags.searchUsers':
     'This search tests rates. To test numbers of users, add --by users. To limit the connections, add --rate.',
   'flags.demo': 'No effect, because the demo uses its built-in target.',

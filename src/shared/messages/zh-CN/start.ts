@@ -140,10 +140,10 @@ export const start: Record<keyof typeof english, string> = {
   'flags.noCluster': '没有 --redis 或 STAMPEDE_REDIS_URL 时不起作用。',
   'flags.searchLength': '不影响容量搜索如何测试每档负载。请用 --hold 设置每档的时长。',
   'flags.searchStages': '容量搜索不执行阶段，只从其中的最高负载开始。请使用 --rate 或 --users。',
-  'flags.searchProfile': '无效，因为容量搜索会自行选择负载。',
+  'flags.searchProfile': '无效，因为容量搜索和逐档测试会自行设定负载。',
   'flags.searchAbort': '不起作用，因为容量搜索自行判断某档负载何时失败。',
   'flags.searchOutput':
-    '对容量搜索不起作用。用 --out 将搜索结果写入 .html 或 .json 文件，用 stampede report 导出其中某次运行。',
+    '对容量搜索不起作用。用 --out 将搜索结果写入 .html、.md 或 .json 文件，用 stampede report 导出其中某次运行。',
   'flags.searchUsers': '本次搜索测试的是速率。要测试用户数，请加上 --by users。要限制连接数，请加上 --rate。',
   'flags.demo': '不起作用，因为演示使用内置目标。',
   'flags.try': '不起作用，因为 try 只完整输出一次迭代，没有通过标准和汇总。',

@@ -54,6 +54,10 @@ export function answerNotes({ notes = [], preparation }: CapacityView, language:
   ]
 }
 
+export function searchTitle({ levels, taskName: name }: CapacityView, words: SearchWords): string {
+  return words(levels === undefined ? 'capacity.of' : 'sweep.of', { name })
+}
+
 /** Only for the present level. How many levels follow is not known. */
 export function timeLeft({ phase, levelLeftMs }: CapacityProgress, words: SearchWords): string {
   if (phase === 'finishing') return ''
@@ -89,10 +93,16 @@ export function sortedLevels({ holds }: CapacityView): CapacityHold[] {
   return [...holds].sort((a, b) => a.rate - b.rate)
 }
 
-/** Empty for a level that has passed. */
-export function levelReason({ outcome, sentence, isBrief }: CapacityHold, language: Language): string {
+/** With fewer responses, p95 is just the slowest one. */
+export const FEW_RESPONSES = 20
+
+/** Why a level has not passed, and whether its figures are rough. */
+export function levelReason(hold: CapacityHold, language: Language): string {
+  const { outcome, sentence, isBrief, responses = 0, connections } = hold
   if (isBrief) return translate(language, { key: 'capacity.brief', params: {} })
-  return outcome === 'held' || sentence === null ? '' : translate(language, sentence)
+  const isRough = responses > 0 && responses < FEW_RESPONSES && connections === undefined
+  const reasons = [outcome === 'held' ? null : sentence, isRough ? { key: 'capacity.few', params: { n: responses } } : null]
+  return reasons.flatMap((one) => (one === null ? [] : translate(language, one))).join(' ')
 }
 
 /** The connections or the throughput, the figure of the deciding goal, and then a response time and the errors unless that is one of them. */
@@ -111,7 +121,7 @@ export function levelFigures(view: CapacityView, words: SearchWords): LevelFigur
 }
 
 /** Users who stay connected have no throughput. */
-function amountFigures(view: CapacityView, words: SearchWords): [LevelFigure, ...LevelFigure[]] {
+export function amountFigures(view: CapacityView, words: SearchWords): [LevelFigure, ...LevelFigure[]] {
   const throughput = throughputFigure(view, words)
   if (view.holds.every(({ connections }) => connections === undefined)) return [throughput]
   const open: LevelFigure = {
@@ -133,12 +143,12 @@ function throughputFigure({ counted, unit, shownPer = 's' }: CapacityView, words
   }
 }
 
-function errorFigure({ unit }: CapacityView, words: SearchWords): LevelFigure {
+export function errorFigure({ unit }: CapacityView, words: SearchWords): LevelFigure {
   const name = words(unit === 'iter/s' ? 'capacity.failedVisits' : 'capacity.errors')
   return { name, valueAt: ({ errorRate }) => errorRate, text: percent, tick: percent }
 }
 
-function goalFigure({ expression, scenario, unit }: LevelThreshold): LevelFigure {
+export function goalFigure({ expression, scenario, unit }: LevelThreshold): LevelFigure {
   const threshold = parsed(expression)
   const text: LevelFigure['text'] = (value) => shownResult({ expression, value, unit })
   return {
@@ -153,10 +163,15 @@ function goalFigure({ expression, scenario, unit }: LevelThreshold): LevelFigure
 }
 
 /** For a search without values of a goal for times. It shows p99 if its levels have measured no p95. */
-function percentileFigure({ holds, thresholds }: CapacityView): LevelFigure {
-  const name = holds.some(({ p95, p99 }) => p95 === undefined && p99 !== null) ? 'p99' : 'p95'
-  const limit = thresholds.map(parsed).find((one) => one !== undefined && formatMetric(one) === name)?.limit
+function percentileFigure(view: CapacityView): LevelFigure {
+  const name = view.holds.some(({ p95, p99 }) => p95 === undefined && p99 !== null) ? 'p99' : 'p95'
+  const limit = limitOf(view, name)
   return { name, valueAt: (hold) => hold[name] ?? null, text: latency, tick: timeTick, limit, isTime: true }
+}
+
+/** The limit that a threshold sets for a metric such as `p95`. */
+export function limitOf({ thresholds }: CapacityView, metric: string): number | undefined {
+  return thresholds.map(parsed).find((one) => one !== undefined && formatMetric(one) === metric)?.limit
 }
 
 function shareOfLimit({ expression, value }: LevelThreshold): number {

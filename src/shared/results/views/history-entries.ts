@@ -14,7 +14,7 @@ export interface SearchEntry {
   runs: Run[]
 }
 
-const SUFFIX = / · capacity.*$/
+const SUFFIX = / · (?:capacity.*|sweep)$/
 
 /** The id of the search that made a run. Users may have a tag of the same name, and may edit those of a run. */
 export function searchIdOf({ spec, taskName }: Run): string | undefined {

@@ -4,6 +4,7 @@ import { count, type RatePeriod } from '../../format.ts'
 import { msg } from '../../messages/en/capacity.ts'
 import type { Text } from '../../messages/message.ts'
 import { parseDecimal } from '../../quantity.ts'
+import { periodIn } from '../load/rate-text.ts'
 import { MAX_USERS, parseRate } from './parts/load-schema.ts'
 
 /**
@@ -20,6 +21,25 @@ export function readLevel(text: string, unit: 'users' | RatePeriod, place: strin
   const users = parseDecimal(text.replace(/\s*users?$/, '')) ?? 0
   if (Number.isInteger(users) && users >= 1 && users <= MAX_USERS) return users
   throw wrongValue(place, msg('capacity.wrongUsers', { text, most: count(MAX_USERS) }))
+}
+
+export const MAX_LEVELS = 50
+
+/**
+ * Reads the loads of a sweep: `1,2,4,8`, or `600,1200/h`. The period of the last rate applies to those that name none.
+ * Throws AppError `bad-input`.
+ */
+export function readLevels(
+  text: string,
+  unit: 'users' | RatePeriod,
+  place: string,
+): { levels: number[]; shownPer?: RatePeriod } {
+  const written = text.split(/[,，]/).map((one) => one.trim())
+  if (written.length > MAX_LEVELS) throw wrongValue(place, msg('sweep.tooMany', { most: MAX_LEVELS }))
+  // The thousands of 1,000.
+  if (written.some((one) => /^0\d/.test(one))) throw wrongValue(place, msg('sweep.order'))
+  const period = unit === 'users' ? unit : (periodIn(text) ?? unit)
+  return { levels: written.map((one) => readLevel(one, period, place)), ...(period !== 'users' && { shownPer: period }) }
 }
 
 /** Reads for how long a search measures a level, ms. Throws AppError `bad-input`. @param place the flag or field. */
