@@ -44,6 +44,10 @@ export class Visits {
     this.#server = server
   }
 
+  get inFlight(): number {
+    return this.#busy
+  }
+
   run(ms: number, levelAt: (now: number) => number): void {
     for (const end = this.now + ms; this.now < end; this.now += TICK_MS) {
       for (const work of this.#timers.get(this.now) ?? []) work()
@@ -109,7 +113,7 @@ function recorderOf(visits: Visits, { steps }: TaskSpec): Recorder {
 /** The load of a search, judged by the code of the master. `levels` has the load of each second. */
 export function simulatedLoad(
   spec: TaskSpec,
-  visits: Pick<Visits, 'now' | 'run'> & { activeUsers?: number },
+  visits: Pick<Visits, 'now' | 'run'> & { activeUsers?: number; inFlight?: number },
   recorder: Recorder,
 ) {
   const meta = { version: '', lane: '', nodes: [], events: [], run: newRun({ id: 'task', spec }, 'level', 0) }
@@ -124,7 +128,8 @@ export function simulatedLoad(
       const [from, to] = [amountAt(load, visits.now), amountAt(load, visits.now + 999)]
       visits.run(1000, (now) => (from === to ? to : amountAt(load, now)))
       levels.push(to)
-      period.add('node', { ...sample(second, {}, recorder.drain()), activeUsers: visits.activeUsers })
+      const { activeUsers, inFlight = 0 } = visits
+      period.add('node', { ...sample(second, {}, recorder.drain()), activeUsers, inFlight })
       period.closeSecond(second, 1)
       period.judge(meta, Infinity)
     } while (period.view === undefined || !isOver(period.view))
@@ -146,10 +151,10 @@ export async function simulateSearch(
   task: object,
   by: SearchBy,
   server: Server,
-  { ceiling, random = () => 0.5 },
+  { ceiling, levels, random = () => 0.5 }: { ceiling?: number; levels?: number[]; random?: () => number },
 ) {
   const plan = searchPlan(requireTaskSpec(task), by)
-  const about = { by, planned: plan.level, unit: 'iter/s', holdMs: 20_000 }
+  const about = { by, planned: plan.level, unit: 'iter/s', thresholds: plan.spec.thresholds, holdMs: 20_000, ...(levels && { levels, planned: undefined }) }
   const spec = { ...plan.spec, load: { ...plan.spec.load, duration: '15s' }, tags: { [SEARCH_TAG]: '' } }
   const visits = new Visits(spec, server, random)
   const load = simulatedLoad(spec, visits, recorderOf(visits, spec))
@@ -162,5 +167,5 @@ export async function simulateSearch(
     save: async () => {},
     onChange: (one) => views.push(one),
   }).run()
-  return { ...view, views, levels: load.levels, tookMs: 1000 * load.levels.length }
+  return { ...view, view, views, levels: load.levels, tookMs: 1000 * load.levels.length }
 }

@@ -145,7 +145,7 @@ export async function seededSearch(Search, seed: number, knownLimit?: number) {
   const search = await simulateSearch(Search, taskAt(first), by, server(), { ceiling: 4 * limit, random: pauses(3e6) })
   const estimateMs = parseDuration(search.views[0].progress.estimate.params.time)!
   const goal = hasGoal ? 'with a threshold' : 'without thresholds'
-  return { seed, target, load, goal, limit, estimateMs, ...search, views: undefined }
+  return { seed, target, load, goal, limit, estimateMs, ...search, view: undefined, views: undefined }
 }
 
 /** `mean`, `lowest` and `highest` are answers in % of the true limit. Overload is a load of over 1.05 times the limit. */

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { CapacityView } from '../../src/shared/results/capacity.ts'
+import { serve } from '../support/answering-server.ts'
 import { startCli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
@@ -35,6 +36,40 @@ function scenariosFile(pacing: string): string {
   writeFileSync(path, JSON.stringify({ name: 'shop', scenarios: { a, b }, thresholds: ['p95<5s'] }))
   return path
 }
+
+describe('stampede sweep', () => {
+  test('tests each load, counts all its requests, and keeps its table for reports and the history', async () => {
+    const options = newOptions()
+    const target = await serve()
+    const [md, json] = ['md', 'json'].map((ending) => join(folder.path, `sweep.${ending}`))
+    const flags = ['-X', 'PUT', '--rate', '20,40', '-l', 'p95<1m', '-o', md, '-o', json, ...ANY_RATE, ...BRIEF]
+    const { stdout, code } = await runCommand(['sweep', target.url, ...flags], options)
+    expect(stdout).toMatch(/Load +20 req\/s +40 req\/s\n[^]* p95<60s +✓[^]*\nThe target bears at least 40 req\/s/)
+    expect(code).toBe(0)
+    const view = JSON.parse(readFileSync(json, 'utf8')) as CapacityView
+    expect(view).toMatchObject({ levels: [20, 40], total: { requests: target.seen.length } })
+    expect(readFileSync(md, 'utf8')).toContain('| Load | 20 req/s | 40 req/s |')
+    expect((await runCommand(['report', json, '--format', 'md'], options)).stdout).toBe(readFileSync(md, 'utf8'))
+    expect((await runCommand(['history'], options)).stdout).toContain('sweep, 2 levels')
+  })
+
+  test('divides its users among scenarios, and exits with 99 if the lowest load fails', async () => {
+    const flags = ['--users', '3,6', '-l', 'min>1m', '--json', ...BRIEF]
+    const { stdout, code } = await runCommand(['sweep', scenariosFile('100ms'), ...flags], newOptions())
+    expect(JSON.parse(stdout).holds).toMatchObject([3, 6].map((rate) => ({ rate, outcome: 'failed' })))
+    expect(code).toBe(99)
+  })
+
+  test.each([
+    ['run --users 1,2,4,8', 'stampede sweep TARGET --users 1,2,4,8'],
+    ['capacity --rate 100,200,400', 'stampede sweep TARGET --rate 100,200,400'],
+    ['sweep --users 4,2', 'from the lowest to the highest'],
+    ['sweep', 'needs a list of loads'],
+  ])('refuses %s', async (line, text) => {
+    const { stderr, code } = await runCommand([...line.split(' '), nginx.url], newOptions())
+    expect([code, stderr]).toEqual([2, expect.stringContaining(text)])
+  })
+})
 
 describe('stampede capacity', () => {
   test('exits with 0 and the highest rate tried when the target held every rate up to the ceiling', async () => {

@@ -66,7 +66,9 @@ export class LevelLoads {
       [...scenarioNames(task), ...stepsInTask(task).map((one) => one.name)].includes(part)
     return [...task.thresholds, ...spec.thresholds].some((expression) => {
       const threshold = thresholdOf({ expression })
-      return threshold != null && ('stat' in threshold || 'speed' in threshold) && !isOfOther(threshold.step)
+      if (threshold == null || isOfOther(threshold.step)) return false
+      // With goodput, checks say it.
+      return 'stat' in threshold || 'speed' in threshold || threshold.metric === 'goodput'
     })
   }
 

@@ -9,7 +9,7 @@ import { causeOfLoad, endedWithoutResponse } from '../results/outcome.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { partNamedBy } from '../task/thresholds/group-duration.ts'
-import { metricNamed } from '../task/thresholds/metric-table.ts'
+import { metricOfThreshold } from '../task/thresholds/metric-table.ts'
 import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, failsOnlyAtEnd } from '../task/thresholds/threshold.ts'
 import { decideEnding, isSuccess, judgedBy } from '../results/verdict/decide-ending.ts'
@@ -37,7 +37,7 @@ export function reachedLimit({ summary, limits, behind }: Tested, spec: TaskSpec
   const cause = causeOfLoad(summary)
   const unmet = allThresholds(summary)
     .filter(({ ok }) => !ok)
-    .map((result) => metricNamed(thresholdOf(result)?.metric ?? '')?.about)
+    .map((result) => metricOfThreshold(thresholdOf(result) ?? { metric: '' })?.about)
   // A slow target fills any pool. But then it misses other thresholds too.
   const lacksOnlyLoad = unmet.every((about) => about === 'shortfall')
   if (cause === 'load-differs' && summary.events.some(({ kind }) => kind === 'deficit')) return 'max-rate'
@@ -99,7 +99,7 @@ export function figuresOf(
   summary: Summary,
   { counted, shownPer }: Pick<CapacityView, 'counted' | 'shownPer'>,
 ): Omit<CapacityHold, 'rate' | 'runId' | 'outcome'> {
-  const { rate, responseTime, ledger, run, stream } = summary
+  const { rate, responseTime, ledger, run, stream, goodput } = summary
   const own = summary.steps.filter(({ name }) => name === counted)
   const steps = own.length > 0 ? own : stepsOf(summary).filter(({ name }) => name === counted)
   const givenUp = (summary.requests.queues ?? []).reduce((sum, queue) => sum + queue.givenUp, 0)
@@ -113,6 +113,7 @@ export function figuresOf(
     achievedRate: rate.achieved,
     throughput: roundedRate((1000 * successes) / run.durationMs, rate.shownPer ?? shownPer),
     ...(summary.stream?.held && { connections: summary.stream.held.mostOpen }),
+    ...(goodput !== undefined && { goodput: { perSecond: goodput.perSecond, share: goodput.share } }),
     responses: answersIn(summary),
     ...(stream?.firstText !== undefined && { model: modelFigures(stream) }),
     p50: responseTime.p50,
@@ -147,10 +148,11 @@ export function hasFailedTeardown({ status, ending }: Summary): boolean {
   return status === 'finished' && ending.causeOfLoad !== undefined
 }
 
-/** Unlike the ledger, the threshold counts the visits of users who still hold their connections. Every search has it. */
-function judgedErrorRate({ thresholds }: Summary): number {
+/** Unlike the ledger, the threshold counts the visits of users who still hold their connections. */
+function judgedErrorRate({ thresholds, ledger }: Summary): number | null {
   const isOfAll = (one: ReturnType<typeof thresholdOf>): boolean => one?.metric === 'errors' && one.step === undefined
-  return (thresholds.find((result) => isOfAll(thresholdOf(result)))?.value ?? 0) / 100
+  const judged = thresholds.find((result) => isOfAll(thresholdOf(result)))
+  return judged === undefined ? failureRate(ledger) : (judged.value ?? 0) / 100
 }
 
 /** The headline of a result, followed by the warning that explains why the load was not reached. */

@@ -25,6 +25,7 @@ const level = z.looseObject({
   achievedRate: figure,
   throughput: z.number().optional(),
   connections: z.number().optional(),
+  goodput: z.object({ perSecond: z.number(), share: z.number() }).optional(),
   responses: z.number().optional(),
   model: z.record(z.string(), figure).optional(),
   p95: figure.optional(),

@@ -39,7 +39,7 @@ export const searchText = {
   'sweep.of': { en: 'Sweep of {name}', 'zh-CN': '{name} 的逐档测试' },
   'sweep.figures': { en: 'Figures of each load', 'zh-CN': '各档数据' },
   'sweep.against': { en: '{y} against {x}', 'zh-CN': '{y} 与 {x}' },
-  'sweep.goodput': { en: 'Goodput', 'zh-CN': '有效吞吐量' },
+  'sweep.goodput': { en: 'Goodput', 'zh-CN': '有效吞吐' },
   'sweep.goodShare': { en: 'Requests that pass all checks', 'zh-CN': '通过全部检查的请求' },
   'sweep.responses': { en: 'Responses', 'zh-CN': '响应数' },
   'sweep.response': { en: 'Response time {stat}', 'zh-CN': '响应时间 {stat}' },

@@ -55,6 +55,8 @@ export interface CapacityHold {
   connections?: number
   /** If it has failed and some users got no connection: how many had one. */
   onlyConnected?: number
+  /** The requests that have passed all their checks: per second, and their share, 0–1. */
+  goodput?: { perSecond: number; share: number }
   /** How many responses the times are of. */
   responses?: number
   /** Only for a language model. */

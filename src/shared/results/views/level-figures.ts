@@ -1,4 +1,4 @@
-import { count, latency, plainNumber, shortTick, significant, timeTick } from '../../format.ts'
+import { count, latency, percent, plainNumber, rate, shortTick, significant, timeTick, unitPer } from '../../format.ts'
 import { searchText } from '../../locales/capacity.ts'
 import { wordsIn } from '../../locales/words.ts'
 import type { Language } from '../../messages/message.ts'
@@ -50,6 +50,7 @@ export function figureTable(view: CapacityView, language: Language): FigureTable
   const row = (name: string, cellOf: (hold: CapacityHold) => FigureCell): FigureCell[] => [{ text: name }, ...holds.map(cellOf)]
   const figures = [
     ...amountFigures(view, words),
+    ...goodputFigures(view, words),
     ...(['p50', 'p95', 'p99'] as const).map((stat) => responseFigure(view, stat, words)),
     errorFigure(view, words),
     { name: words('sweep.responses'), valueAt: ({ responses = null }: CapacityHold) => responses, text: count },
@@ -125,6 +126,14 @@ function totalText({ total }: CapacityView, words: SearchWords): string[] {
   const { requests, tokens = null, promptTokens = null } = total
   const counts = { requests: count(requests), tokens: count(tokens), promptTokens: count(promptTokens) }
   return [words(tokens === null ? 'sweep.total' : 'sweep.totalTokens', counts)]
+}
+
+function goodputFigures({ shownPer }: CapacityView, words: SearchWords): Pick<LevelFigure, 'name' | 'valueAt' | 'text'>[] {
+  const text: LevelFigure['text'] = (value) => rate(value, unitPer('req/s', shownPer))
+  return [
+    { name: words('sweep.goodput'), valueAt: ({ goodput }) => goodput?.perSecond ?? null, text },
+    { name: words('sweep.goodShare'), valueAt: ({ goodput }) => goodput?.share ?? null, text: percent },
+  ]
 }
 
 function responseFigure(view: CapacityView, stat: 'p50' | 'p95' | 'p99', words: SearchWords): LevelFigure {

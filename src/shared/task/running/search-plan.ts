@@ -126,11 +126,12 @@ function loadAtRate({ connections, arrivals, maxInFlight, userPool, shownPer }: 
 /** The thresholds of a search. Adds limits for errors and for the achieved rate, unless the task has its own. */
 export function capacityThresholds(expressions: readonly string[], hasRate = true): string[] {
   const thresholds = loadLimits(expressions, hasRate)
-  const has = (name: 'errors' | 'rate'): boolean =>
+  const has = (name: 'errors' | 'goodput' | 'rate'): boolean =>
     thresholds.some(({ metric, step }) => metric === name && step === undefined)
   return [
     ...thresholds.map(formatThreshold),
-    ...(has('errors') ? [] : ['errors<1%']),
+    // A request that misses a check is an error too, so a limit of errors would overrule that of goodput.
+    ...(has('errors') || has('goodput') ? [] : ['errors<1%']),
     ...(has('rate') || !hasRate ? [] : ['rate>=95%']),
   ]
 }
