@@ -154,7 +154,14 @@ export async function simulateSearch(
   { ceiling, levels, random = () => 0.5 }: { ceiling?: number; levels?: number[]; random?: () => number },
 ) {
   const plan = searchPlan(requireTaskSpec(task), by)
-  const about = { by, planned: plan.level, unit: 'iter/s', thresholds: plan.spec.thresholds, holdMs: 20_000, ...(levels && { levels, planned: undefined }) }
+  const about = {
+    by,
+    planned: plan.level,
+    unit: 'iter/s',
+    thresholds: plan.spec.thresholds,
+    holdMs: 20_000,
+    ...(levels && { levels, planned: undefined }),
+  }
   const spec = { ...plan.spec, load: { ...plan.spec.load, duration: '15s' }, tags: { [SEARCH_TAG]: '' } }
   const visits = new Visits(spec, server, random)
   const load = simulatedLoad(spec, visits, recorderOf(visits, spec))

@@ -162,7 +162,9 @@ function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: C
     preparation: preparationOf(prepared),
     by: plan.by,
     ...(plan.by === 'users' && { visits: visitTexts(plan.spec) }),
-    ...(input.levels === undefined ? !plan.isGuess && { planned: plan.level / scaleOf(spec) } : { levels: input.levels }),
+    ...(input.levels === undefined
+      ? !plan.isGuess && { planned: plan.level / scaleOf(spec) }
+      : { levels: input.levels }),
     unit: rateUnit(spec),
     ...countedIn(spec),
     ...(input.shownPer !== undefined && { shownPer: input.shownPer }),

@@ -51,14 +51,18 @@ function answerParts(view: CapacityView, language: Language): string[] {
 function figureParts(view: CapacityView, language: Language): string[] {
   const shown = figureTable(view, language)
   if (shown === null) return []
-  const rows = shown.rows.map((row) => row.map(({ text, mark }) => `${mark ? `${EMOJI[mark.tone]} ` : ''}${plain(text)}`))
+  const rows = shown.rows.map((row) =>
+    row.map(({ text, mark }) => `${mark ? `${EMOJI[mark.tone]} ` : ''}${plain(text)}`),
+  )
   return [
     markdownTable(shown.heads, rows),
     ...shown.notes.map((note) => plain(note)),
     // An indented block, unlike a fence, cannot be ended by its text.
     ...tradeOffs(view, wordsIn(language, searchText)).flatMap((one) => [
       `**${plain(one.name)}**`,
-      textPlot(view, one).map((line) => `    ${line}`).join('\n'),
+      textPlot(view, one)
+        .map((line) => `    ${line}`)
+        .join('\n'),
     ]),
   ]
 }

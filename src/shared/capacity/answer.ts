@@ -55,7 +55,10 @@ function sweepAnswer(view: CapacityView, data: string): Message {
       ? passed
       : msg('sweep.with', { load: passed, goals: goals.reduce((first, second) => msg('sweep.and', { first, second })) })
   if (limitedBy === 'target') return msg('sweep.answer', { load, miss: missText(view, failsAt!) })
-  return msg('sweep.atLeast', { load, why: limitedBy === 'ceiling' ? msg('sweep.highest') : limitText(limitedBy!, data) })
+  return msg('sweep.atLeast', {
+    load,
+    why: limitedBy === 'ceiling' ? msg('sweep.highest') : limitText(limitedBy!, data),
+  })
 }
 
 /** A threshold that was met, in words if there are any. Empty for those that every search has. */

@@ -26,7 +26,16 @@ import {
 import { connectedLevel } from './connected-users.ts'
 import { unmeasuredSeries } from './failed-hold.ts'
 import { LevelLoads } from './level-loads.ts'
-import { failedIfBehind, figuresOf, hasFailedTeardown, hasHitErrorLimit, isSlightMiss, reachedLimit, sentenceOf, totalOf } from './level-result.ts'
+import {
+  failedIfBehind,
+  figuresOf,
+  hasFailedTeardown,
+  hasHitErrorLimit,
+  isSlightMiss,
+  reachedLimit,
+  sentenceOf,
+  totalOf,
+} from './level-result.ts'
 import { LevelSearch, type LevelRange, type Levels } from './level-search.ts'
 import { LevelTest, SearchEnded, type SearchLoad } from './level-test.ts'
 import { ListedLevels } from './listed-levels.ts'
@@ -75,15 +84,24 @@ export class CapacitySearch {
     this.#loads = new LevelLoads(plan)
     const { levels, shownPer, holdMs } = about
     this.#range = this.#loads.range(levels?.[0] ?? from, levels?.at(-1) ?? ceiling, shownPer)
-    this.#levels = levels !== undefined ? new ListedLevels(levels) : new LevelSearch(
-      this.#range,
-      (held, failed) => this.#predicted(held, failed),
-      (held, failed) =>
-        this.#loads.onlyStays
-          ? 1
-          : safetyMargin(this.#summaries, held, failed, { holdMs, isBehind: this.#behind.has(failed) }),
+    this.#levels =
+      levels !== undefined
+        ? new ListedLevels(levels)
+        : new LevelSearch(
+            this.#range,
+            (held, failed) => this.#predicted(held, failed),
+            (held, failed) =>
+              this.#loads.onlyStays
+                ? 1
+                : safetyMargin(this.#summaries, held, failed, { holdMs, isBehind: this.#behind.has(failed) }),
+          )
+    this.#test = new LevelTest(
+      load,
+      this.#loads,
+      holdMs,
+      (phase, ms) => this.#showProgress(phase, ms),
+      levels !== undefined,
     )
-    this.#test = new LevelTest(load, this.#loads, holdMs, (phase, ms) => this.#showProgress(phase, ms), levels !== undefined)
     this.#estimate = this.#lengthText()
     this.#awaitsVisit = !this.#loads.knowsVisits
     this.#data = this.#loads.missingAccounts(this.#range.highest + 1)?.name ?? ''
@@ -153,7 +171,9 @@ export class CapacitySearch {
         if (limit === null || this.#levels.next === null) continue
         const isSweep = this.#view.levels !== undefined
         if (await (isSweep ? this.#mayRise(level) : this.#recover(level))) continue
-        this.#note(msg(isSweep ? 'sweep.note.ended' : 'capacity.note.notRecovered', { load: levelText(this.#view, level) }))
+        this.#note(
+          msg(isSweep ? 'sweep.note.ended' : 'capacity.note.notRecovered', { load: levelText(this.#view, level) }),
+        )
         this.#levels.next = null
       }
     } catch (error) {
@@ -205,7 +225,11 @@ export class CapacitySearch {
       ...(isBrief && { isBrief }),
     }
     // Only now is it known whether the visits of a script are slow.
-    const mayBeSlow = before.length === 0 && this.#view.levels === undefined && plan.by === 'users' && (this.#view.shownPer ?? 's') === 's'
+    const mayBeSlow =
+      before.length === 0 &&
+      this.#view.levels === undefined &&
+      plan.by === 'users' &&
+      (this.#view.shownPer ?? 's') === 's'
     const shownPer = mayBeSlow && { shownPer: ratePeriod(plan.spec, this.#loads.visitMs) }
     this.#update({ holds: [...before, hold], bounds: this.#levels.bounds, ...shownPer })
     // After a level that has passed, no response means that the target has collapsed under the load.

@@ -141,7 +141,11 @@ function modelFigures(stream: StreamResult): ModelFigures {
 
 /** @param whole the result of the run that has sent all levels. */
 export function totalOf({ requests, stream: { tokens, promptTokens } = {} as StreamResult }: Summary): SearchTotal {
-  return { requests: requests.sent, ...(tokens !== undefined && { tokens }), ...(promptTokens !== undefined && { promptTokens }) }
+  return {
+    requests: requests.sent,
+    ...(tokens !== undefined && { tokens }),
+    ...(promptTokens !== undefined && { promptTokens }),
+  }
 }
 
 export function hasFailedTeardown({ status, ending }: Summary): boolean {

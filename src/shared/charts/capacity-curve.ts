@@ -45,10 +45,17 @@ export function capacityCurve(view: CapacityView, words: SearchWords): CurvePane
   return [...curves, overLoad(throughput), overLoad(goal)].slice(0, 2)
 }
 
-function tradeOffPanel(view: CapacityView, { name, x: across, y: up, points }: TradeOff, words: SearchWords): CurvePanel {
+function tradeOffPanel(
+  view: CapacityView,
+  { name, x: across, y: up, points }: TradeOff,
+  words: SearchWords,
+): CurvePanel {
   const max = 1.12 * Math.max(...points.map(({ x }) => x)) || 1
   const xAt = (value: number): number => between(LEFT, RIGHT, value / max)
-  const y = valueAxis(points.map((point) => point.y), up)
+  const y = valueAxis(
+    points.map((point) => point.y),
+    up,
+  )
   const panel = emptyPanel(name, y, up, words)
   const { labels, marks, paths } = panel
   for (const tick of linearTicks(max, 6))
@@ -56,14 +63,20 @@ function tradeOffPanel(view: CapacityView, { name, x: across, y: up, points }: T
   labels.push({ kind: '', x: (LEFT + RIGHT) / 2, y: HEIGHT - 5, anchor: 'middle', text: across.name })
   const named: { x: number; y: number }[] = []
   for (const { hold, ...point } of points) {
-    const [at, load, { tone, key }] = [{ x: xAt(point.x), y: y.at(point.y) }, levelName(view, hold.rate, words), levelMark(view, hold)]
+    const [at, load, { tone, key }] = [
+      { x: xAt(point.x), y: y.at(point.y) },
+      levelName(view, hold.rate, words),
+      levelMark(view, hold),
+    ]
     const title = [load, across.text(point.x), up.text(point.y), words(key)].join(' · ')
     marks.push({ tone, d: `M${at.x} ${at.y}${SHAPES[hold.outcome!]}`, title })
     if (named.some((other) => Math.abs(other.x - at.x) < 56 && Math.abs(other.y - at.y) < 13)) continue
     named.push(at)
     labels.push({ kind: 'name', x: at.x - 6, y: at.y - 7, anchor: at.x < LEFT + 50 ? 'start' : 'end', text: load })
   }
-  const line = points.flatMap(({ hold, ...point }) => (hold.outcome === 'untrusted' ? [] : `${xAt(point.x)} ${y.at(point.y)}`))
+  const line = points.flatMap(({ hold, ...point }) =>
+    hold.outcome === 'untrusted' ? [] : `${xAt(point.x)} ${y.at(point.y)}`,
+  )
   if (line.length > 1) paths.push({ kind: 'line accent', d: `M${line.join('L')}` })
   return panel
 }

@@ -13,7 +13,9 @@ export function textPlot({ by, shownPer = 's' }: CapacityView, { x, y, points }:
   const columnOf = (value: number): number => Math.round((COLUMNS * Math.max(0, value)) / right)
   const rowOf = (value: number): number => Math.round((ROWS * Math.max(0, value)) / top)
   const limitRow = y.limit === undefined ? -1 : rowOf(y.limit)
-  const grid = Array.from({ length: ROWS + 1 }, (_, row) => Array<string>(COLUMNS + 8).fill(row === limitRow ? '┄' : ' '))
+  const grid = Array.from({ length: ROWS + 1 }, (_, row) =>
+    Array<string>(COLUMNS + 8).fill(row === limitRow ? '┄' : ' '),
+  )
   for (const point of points) grid[rowOf(point.y)]![columnOf(point.x)] = SIGNS[point.hold.outcome!]
   for (const point of points) {
     const name = shortTick(point.hold.rate * (by === 'users' ? 1 : PERIOD_SECONDS[shownPer]))

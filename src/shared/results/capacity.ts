@@ -76,7 +76,12 @@ export interface CapacityHold {
 
 /** From `StreamResult`. Times are in ms, and lengths are the mean tokens of one request. Null: not measured. */
 export type ModelFigures = Record<
-  `${'firstText' | 'tokenGap'}P${50 | 95}` | 'speedP50' | 'tokenRate' | 'promptTokenRate' | 'promptLength' | 'answerLength',
+  | `${'firstText' | 'tokenGap'}P${50 | 95}`
+  | 'speedP50'
+  | 'tokenRate'
+  | 'promptTokenRate'
+  | 'promptLength'
+  | 'answerLength',
   number | null
 >
 

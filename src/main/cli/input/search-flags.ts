@@ -26,7 +26,8 @@ export function taskFlags(target: string | undefined, flags: RunFlags): RunFlags
 export function sweepFlags({ users, rate }: RunFlags): Pick<RunFlags, 'by' | 'levels' | 'users' | 'rate'> {
   const levels = rate ?? users
   if (levels === undefined) throw new AppError('bad-input', msg('sweep.needsLoads'), { hint: msg('sweep.example') })
-  if (rate === undefined) return { by: 'users', levels, users: String(readLevels(levels, 'users', '--users').levels[0]) }
+  if (rate === undefined)
+    return { by: 'users', levels, users: String(readLevels(levels, 'users', '--users').levels[0]) }
   if (users?.includes(',')) throw new AppError('bad-input', msg('sweep.twoLists'), { hint: msg('sweep.example') })
   const read = readLevels(levels, 's', '--rate')
   return { by: 'rate', levels, rate: String(writtenRate(read.levels[0]!, read.shownPer)) }

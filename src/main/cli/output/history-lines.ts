@@ -40,7 +40,9 @@ export function searchLine({ id, taskName, levels, runs }: SearchEntry, view: Ca
   const mark = runs.some(({ endedAt }) => endedAt === null) ? '●' : '↗'
   const load = view === undefined ? '' : passedLoadText(view, wordsIn('en', searchText))
   const count = view?.holds.length ?? levels.length
-  const kind = `${view?.levels === undefined ? 'capacity' : 'sweep'}, ${count} level${count === 1 ? '' : 's'}`.padEnd(WIDTH.time + WIDTH.errors + 6)
+  const kind = `${view?.levels === undefined ? 'capacity' : 'sweep'}, ${count} level${count === 1 ? '' : 's'}`.padEnd(
+    WIDTH.time + WIDTH.errors + 6,
+  )
   const time = localTime(view?.startedAt ?? first.startedAt)
   return `${mark} ${shortId(id)}  ${time}  ${load.padStart(WIDTH.load)}  ${kind}  ${nameOf(taskName, first)}`
 }

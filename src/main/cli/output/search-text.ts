@@ -47,11 +47,14 @@ export function searchPlanText(
   const load = (level: number): string => levelName({ by: plan.by, unit: rateUnit(spec), shownPer }, level, words)
   const why = limitText(highestBy, loads.missingAccounts(highest + 1)?.name ?? '')
   const hasEnd = input.ceiling !== undefined || highestBy !== 'ceiling'
-  const course = levels !== undefined ? [msg('sweep.plan', { loads: levels.map(load).join(', '), time, goals })] : [
-    msg(`capacity.plan.${plan.by}`, { load: load(Math.min(first, highest)) }),
-    ...(hasEnd ? [msg('capacity.plan.end', { load: load(highest), why })] : []),
-    msg('capacity.plan.level', { time, goals }),
-  ]
+  const course =
+    levels !== undefined
+      ? [msg('sweep.plan', { loads: levels.map(load).join(', '), time, goals })]
+      : [
+          msg(`capacity.plan.${plan.by}`, { load: load(Math.min(first, highest)) }),
+          ...(hasEnd ? [msg('capacity.plan.end', { load: load(highest), why })] : []),
+          msg('capacity.plan.level', { time, goals }),
+        ]
   const lines = [...course, searchLengthText(plan, input), ...notesOnPlan(spec, plan)]
   return lines.map((line) => `${translate(language, line)}\n`).join('')
 }
@@ -87,9 +90,20 @@ function figureLines(view: CapacityView, language: Language, paint: ReturnType<t
   }
   const lines = ['']
   for (let from = 1; from < table.heads.length; from += most)
-    lines.push(...rows.map((row) => pad(textOf(row[0]!), nameWidth) + row.slice(from, from + most).map(shown).join('')), '')
+    lines.push(
+      ...rows.map(
+        (row) =>
+          pad(textOf(row[0]!), nameWidth) +
+          row
+            .slice(from, from + most)
+            .map(shown)
+            .join(''),
+      ),
+      '',
+    )
   if (table.notes.length > 0) lines.push(...table.notes.map((note) => paint('dim', visible(note))), '')
-  for (const one of tradeOffs(view, wordsIn(language, searchText))) lines.push(visible(one.name), ...textPlot(view, one), '')
+  for (const one of tradeOffs(view, wordsIn(language, searchText)))
+    lines.push(visible(one.name), ...textPlot(view, one), '')
   return lines.map((line) => line && `   ${line}`)
 }
 

@@ -106,7 +106,9 @@ function figures(view: CapacityView, language: Language): Markup | null {
   if (shown === null) return null
   const { title, heads, rows, notes } = shown
   const cells = rows.map((row) =>
-    row.map(({ text, mark }) => (mark === undefined ? text : html`<span class="${mark.tone}">${mark.sign}</span> ${text}`)),
+    row.map(({ text, mark }) =>
+      mark === undefined ? text : html`<span class="${mark.tone}">${mark.sign}</span> ${text}`,
+    ),
   )
   return card('figures', title, [table(title, heads, cells), ...notes.map((note) => html`<p class="note">${note}</p>`)])
 }

@@ -43,7 +43,9 @@ const known = (id: string | null | undefined): string | undefined =>
 const firstId = known(props.task) ?? known(capacity.searches[0]?.taskId) ?? options.value[0]?.value ?? ''
 const UNCHANGED = { by: null, from: null, ceiling: '' }
 const form = reactive<CapacityForm>(
-  capacity.entered?.taskId === firstId ? { ...capacity.entered } : { ...UNCHANGED, taskId: firstId, levels: null, hold: '20s' },
+  capacity.entered?.taskId === firstId
+    ? { ...capacity.entered }
+    : { ...UNCHANGED, taskId: firstId, levels: null, hold: '20s' },
 )
 const chosen = useWholeTask(() => known(form.taskId) ?? '')
 const spec = computed(() => chosen.task.value?.spec)
@@ -122,7 +124,10 @@ const estimate = computed(() => {
   if (spec.value === undefined || capacity.running !== null) return ''
   try {
     return sentenceText(
-      searchLengthText(searchPlan(enabledSpec(spec.value), by.value), { holdMs: readHold(form.hold, ''), ...typedLoads() }),
+      searchLengthText(searchPlan(enabledSpec(spec.value), by.value), {
+        holdMs: readHold(form.hold, ''),
+        ...typedLoads(),
+      }),
     )
   } catch (error) {
     if (error instanceof AppError) return ''
@@ -199,7 +204,9 @@ async function start(): Promise<void> {
       >
         {{ t('capacity.stop') }}
       </AppButton>
-      <AppButton v-else type="submit" kind="go" data-testid="capacity-start">{{ t(form.levels === null ? 'capacity.start' : 'sweep.start') }}</AppButton>
+      <AppButton v-else type="submit" kind="go" data-testid="capacity-start">{{
+        t(form.levels === null ? 'capacity.start' : 'sweep.start')
+      }}</AppButton>
     </form>
     <p>
       <b v-if="estimate" data-testid="capacity-estimate">{{ estimate }}</b>

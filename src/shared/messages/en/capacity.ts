@@ -104,7 +104,8 @@ export const capacity = {
   'sweep.isList': '{flag} {text} is a list of loads, but this command takes one.',
   'sweep.useCommand': 'To test each of them, use: stampede sweep TARGET {flag} {text}',
   'sweep.twoLists': 'A sweep changes either the users or the rate.',
-  'sweep.order': 'List the loads from the lowest to the highest, each once. A comma always separates two, so write 1500 or 1.5k.',
+  'sweep.order':
+    'List the loads from the lowest to the highest, each once. A comma always separates two, so write 1500 or 1.5k.',
   'sweep.tooMany': 'A sweep has at most {most} loads.',
   'sweep.withRange': 'A sweep tests only its listed loads, so it has no start and no ceiling.',
   'sweep.tooFewUsers': 'Each scenario needs a user, so the lowest load must be at least {least}.',

@@ -101,7 +101,10 @@ export function levelReason(hold: CapacityHold, language: Language): string {
   const { outcome, sentence, isBrief, responses = 0, connections } = hold
   if (isBrief) return translate(language, { key: 'capacity.brief', params: {} })
   const isRough = responses > 0 && responses < FEW_RESPONSES && connections === undefined
-  const reasons = [outcome === 'held' ? null : sentence, isRough ? { key: 'capacity.few', params: { n: responses } } : null]
+  const reasons = [
+    outcome === 'held' ? null : sentence,
+    isRough ? { key: 'capacity.few', params: { n: responses } } : null,
+  ]
   return reasons.flatMap((one) => (one === null ? [] : translate(language, one))).join(' ')
 }
 

@@ -47,7 +47,10 @@ export interface TradeOff {
 export function figureTable(view: CapacityView, language: Language): FigureTable | null {
   const [words, holds, isSweep] = [wordsIn(language, searchText), lastResults(view), view.levels !== undefined]
   if (holds.length === 0 || (!isSweep && !isModel(view))) return null
-  const row = (name: string, cellOf: (hold: CapacityHold) => FigureCell): FigureCell[] => [{ text: name }, ...holds.map(cellOf)]
+  const row = (name: string, cellOf: (hold: CapacityHold) => FigureCell): FigureCell[] => [
+    { text: name },
+    ...holds.map(cellOf),
+  ]
   const figures = [
     ...amountFigures(view, words),
     ...goodputFigures(view, words),
@@ -72,7 +75,9 @@ export function figureTable(view: CapacityView, language: Language): FigureTable
         return { text: words(key), mark: { sign, tone } }
       }),
       ...figures.map(({ name, text, valueAt }) => row(name, (hold) => ({ text: text(valueAt(hold)) }))),
-      ...goals.map((goal) => row([goal.scenario ?? [], goal.expression].flat().join(': '), (hold) => goalCell(goal, hold))),
+      ...goals.map((goal) =>
+        row([goal.scenario ?? [], goal.expression].flat().join(': '), (hold) => goalCell(goal, hold)),
+      ),
     ],
     notes: [...reasons, ...totalText(view, words)],
   }
@@ -128,7 +133,10 @@ function totalText({ total }: CapacityView, words: SearchWords): string[] {
   return [words(tokens === null ? 'sweep.total' : 'sweep.totalTokens', counts)]
 }
 
-function goodputFigures({ shownPer }: CapacityView, words: SearchWords): Pick<LevelFigure, 'name' | 'valueAt' | 'text'>[] {
+function goodputFigures(
+  { shownPer }: CapacityView,
+  words: SearchWords,
+): Pick<LevelFigure, 'name' | 'valueAt' | 'text'>[] {
   const text: LevelFigure['text'] = (value) => rate(value, unitPer('req/s', shownPer))
   return [
     { name: words('sweep.goodput'), valueAt: ({ goodput }) => goodput?.perSecond ?? null, text },
@@ -142,11 +150,17 @@ function responseFigure(view: CapacityView, stat: 'p50' | 'p95' | 'p99', words: 
 }
 
 const TIME = { text: latency, tick: timeTick, isTime: true }
-const AMOUNT = { text: (value: number | null) => plainNumber(value !== null && value < 100 ? significant(value) : value && Math.round(value)), tick: shortTick }
+const AMOUNT = {
+  text: (value: number | null) =>
+    plainNumber(value !== null && value < 100 ? significant(value) : value && Math.round(value)),
+  tick: shortTick,
+}
 
 /** In the order of the table. */
 function modelFigures(view: CapacityView, words: SearchWords): Record<keyof ModelFigures, LevelFigure> {
-  const of = (key: keyof ModelFigures): Pick<LevelFigure, 'valueAt'> => ({ valueAt: ({ model }) => model?.[key] ?? null })
+  const of = (key: keyof ModelFigures): Pick<LevelFigure, 'valueAt'> => ({
+    valueAt: ({ model }) => model?.[key] ?? null,
+  })
   const time = (name: 'firstText' | 'tokenGap', stat: 50 | 95): LevelFigure => ({
     ...TIME,
     ...of(`${name}P${stat}`),

@@ -39,7 +39,10 @@ export function readLevels(
   // The thousands of 1,000.
   if (written.some((one) => /^0\d/.test(one))) throw wrongValue(place, msg('sweep.order'))
   const period = unit === 'users' ? unit : (periodIn(text) ?? unit)
-  return { levels: written.map((one) => readLevel(one, period, place)), ...(period !== 'users' && { shownPer: period }) }
+  return {
+    levels: written.map((one) => readLevel(one, period, place)),
+    ...(period !== 'users' && { shownPer: period }),
+  }
 }
 
 /** Reads for how long a search measures a level, ms. Throws AppError `bad-input`. @param place the flag or field. */
