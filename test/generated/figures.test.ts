@@ -72,8 +72,9 @@ describe.each(SEEDS)('generated run %i', (seed) => {
       ...more
     }) => {
       const { users, durationMs } = run
-      const { bytes, stream, metrics } = more
+      const { bytes, stream, metrics, goodput } = more
       return {
+        goodput,
         users,
         durationMs,
         ledger,
@@ -119,6 +120,14 @@ describe.each(SEEDS)('generated run %i', (seed) => {
       const { vus, vus_max } = JSON.parse(await exported('k6', run, summary)).metrics
       expect([vus.values.max, vus_max.values.max]).toEqual([users, users])
     }
+  })
+
+  test('the goodput is a part of the requests, in its count and in its rate', async () => {
+    for (const { summary } of await results())
+      for (const { goodput, requests } of [summary, ...(summary.scenarios ?? [])]) {
+        expect(goodput!.requests).toBeLessThanOrEqual(requests.sent)
+        expect(goodput!.perSecond).toBeLessThanOrEqual(requests.perSecond)
+      }
   })
 
   test('all outputs have the same counts, rates and times', async () => {

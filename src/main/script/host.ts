@@ -53,7 +53,8 @@ export interface ScriptHost {
    */
   openChannel(target: ChannelTarget): Promise<GrpcChannel>
   pause(ms: number): Promise<void>
-  check(name: string, passed: boolean, tags?: ScriptTags | null): void
+  /** @param reply the response that is checked, if the script has passed one. */
+  check(name: string, passed: boolean, tags?: ScriptTags | null, reply?: ScriptReply): void
   /** Adds a value to a metric of the script. */
   record(metric: ScriptMetric, value: number, tags?: ScriptTags | null): void
   /** A group begins or ends. Groups can be nested; what happens in between belongs to them. */
@@ -111,6 +112,8 @@ export interface ScriptReply {
   utf8Bytes?: string | undefined
   /** The body will never be read, so that the host can use its memory again. */
   dropBody?(): void
+  /** Only for the host, which gets it back with a failed check. */
+  readonly good?: GoodRequest | null
   protocol: 'HTTP/1.0' | 'HTTP/1.1' | 'HTTP/2.0'
   /** With the names of k6, such as `tls1.3`. Undefined without TLS or without a response. */
   tls?: { version: string; cipherSuite: string } | undefined
@@ -128,6 +131,14 @@ export interface ScriptReply {
   }
   remoteAddress: string
   remotePort: number
+}
+
+/** A request that has not failed. It counts for the goodput until a check rejects its response. */
+export interface GoodRequest {
+  /** Index of its name. */
+  readonly place: number
+  readonly dueAt: number
+  isRejected: boolean
 }
 
 export interface SocketRequest {

@@ -1,6 +1,9 @@
+import type { ScriptReply } from './host.ts'
+
 /** A symbol, so that scripts do not see the method. */
 export const MAKE_FIELDS_OWN: unique symbol = Symbol('make fields own')
 export const DROP_BODY: unique symbol = Symbol('drop body')
+export const REPLY: unique symbol = Symbol('reply')
 
 /**
  * An object whose fields are getters of its class, because most of them are never read. In k6 they are ordinary
@@ -10,6 +13,10 @@ export abstract class LazyFields {
   abstract [MAKE_FIELDS_OWN](): void
 
   [DROP_BODY](): void {}
+
+  [REPLY](): ScriptReply | undefined {
+    return undefined
+  }
 
   hasOwnProperty(name: PropertyKey): boolean {
     this[MAKE_FIELDS_OWN]()
@@ -32,6 +39,11 @@ export function withOwnFields(value: unknown): unknown {
 export function withoutBody(value: unknown): unknown {
   if (value instanceof LazyFields) value[DROP_BODY]()
   return value
+}
+
+/** What the host has delivered, if the value is a response. */
+export function replyOf(value: unknown): ScriptReply | undefined {
+  return value instanceof LazyFields ? value[REPLY]() : undefined
 }
 
 /** Adds a setter to each getter of a class, because scripts may change any field, as in `response.status = 200`. */

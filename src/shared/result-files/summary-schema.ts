@@ -77,6 +77,7 @@ export const answerPointSchema: z.ZodType = z.looseObject({
   speedP50: ms,
 })
 const length = z.looseObject({ min: count, p50: count, mean: count, p95: count, max: count })
+const goodput = z.looseObject({ requests: count, share: count, perSecond: count })
 const stream = z.looseObject({
   chunks: count,
   firstChunk: times,
@@ -324,6 +325,7 @@ const results = {
     failed: count,
     cancelled: count,
   }),
+  goodput: goodput.optional(),
   requests: z.looseObject({
     sent: count,
     succeeded: count,
@@ -400,6 +402,7 @@ const results = {
       requests: count,
       retried: count.optional(),
       unsent: count.optional(),
+      goodput: goodput.optional(),
       statusCodes: counts.optional(),
       responseTimeByStatus: z.record(text, times).optional(),
       responseTime: times,

@@ -204,6 +204,8 @@ export interface RunTotals {
   errorRate: number | null
   /** Missing if every iteration is a single request. */
   endedRequests?: RequestCounts
+  /** Missing until a request has ended, and for the last seconds of a live run. */
+  goodput?: NonNullable<Summary['goodput']>
   /** Percentiles and maximum of the response time, ms; null if nothing was recorded. */
   p50: number | null
   p90: number | null

@@ -262,6 +262,8 @@ export interface StepTally {
   retried?: number
   /** The part of `requests` and `failed` that had no request, because code threw or a value was missing. */
   unsent?: number
+  /** Requests of a script that have not failed, but whose response has then failed a check. */
+  rejected?: number
   /** The part of `requests` that belongs to iterations of the warm-up. */
   ofWarmup?: number
   /**

@@ -82,6 +82,15 @@ export interface StreamResult {
   held?: HeldResult
 }
 
+/** The requests that have passed all their checks, and have not failed otherwise. */
+export interface Goodput {
+  requests: number
+  /** Of all requests that have ended, 0–1. */
+  share: number
+  /** Divided by the same time as the rate of all requests. */
+  perSecond: number
+}
+
 /** Connections that users hold: the WebSockets of steps, and streams with `hold`. All without the warm-up. */
 export interface HeldResult {
   opened: number
@@ -338,6 +347,8 @@ export interface StepResult {
   retried?: number
   /** The part of `requests` and `failed` that had no request, because code threw or a value was missing. */
   unsent?: number
+  /** Missing until a request has ended. For a transaction, it counts executions. */
+  goodput?: Goodput
   /** Measured from the instant at which the step was due. */
   responseTime: Distribution
   /** Measured from the actual send. */
@@ -447,6 +458,8 @@ export interface Summary extends WithLog, WithTracing {
   requests: { sent: number; succeeded: number; failed: number; perSecond: number } & RareCounts
   /** Failed iterations in which a request got no response. */
   unanswered?: number
+  /** Missing if no request has ended. */
+  goodput?: Goodput
   /** Iterations per second. `achieved` counts only answered ones. */
   rate: { target: number | null; achieved: number; shownPer?: 'm' | 'h' }
   responseTime: Distribution

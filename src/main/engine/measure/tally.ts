@@ -331,7 +331,7 @@ class FoundTally {
   drain({ steps: ownSteps, checks: ownChecks }: Tally): Pick<Tally, 'names' | 'steps' | 'checks'> {
     const steps = this.#names.steps.flatMap((found, place) => {
       const total = this.#steps[place]
-      return total === undefined || total.requests === 0 ? [] : [{ found, total }]
+      return total === undefined || total.requests + total.rejected === 0 ? [] : [{ found, total }]
     })
     const checks = this.#names.checks.flatMap((name, place) => {
       const { passed, failed } = this.#checks[place] ?? { passed: 0, failed: 0 }

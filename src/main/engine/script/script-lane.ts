@@ -93,7 +93,7 @@ export class ScriptLane implements Lane {
       connect: (user, request, events) => this.#network.connect(user, request, events),
       openChannel: (user, target) => this.#network.openChannel(user, target),
       pause: (user, ms) => this.#pause(user, ms),
-      check: (user, name, passed, tags) => this.#recorder.check(user, name, passed, timers.now(), tags),
+      check: (user, name, passed, tags, reply) => this.#recorder.check(user, name, passed, timers.now(), tags, reply),
       record: (user, metric, value, tags) => this.#recorder.metric(user, metric, value, timers.now(), tags),
       groupEnded: (user, group) => this.#recorder.groupEnded(user, group, timers.now()),
       log: parts.log,

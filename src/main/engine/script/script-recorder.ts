@@ -4,7 +4,7 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import { english, mapText, type Text } from '../../../shared/messages/message.ts'
 import type { FoundNames } from '../../../shared/results/counting/totals/found-names.ts'
 import { errorCodeOf, errorTextOf } from '../../script/api/http/failures.ts'
-import type { IterationEnd, ScriptMetric, ScriptTags } from '../../script/host.ts'
+import type { GoodRequest, IterationEnd, ScriptMetric, ScriptReply, ScriptTags } from '../../script/host.ts'
 import { micros, recordTimes } from '../measure/recorder.ts'
 import type { Recorder } from '../measure/recorder.ts'
 import { isTimeout, type Failure } from '../transport/common/failure.ts'
@@ -143,7 +143,14 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     this.#recorder.connected(dnsMs, connectMs, tlsMs)
   }
 
-  check(user: ScriptUser, name: string, passed: boolean, now: number, tags: ScriptTags | null): void {
+  check(
+    user: ScriptUser,
+    name: string,
+    passed: boolean,
+    now: number,
+    tags: ScriptTags | null,
+    reply?: ScriptReply,
+  ): void {
     this.#countMessagesAt(user, now)
     const { tally, groups } = user
     let path = name
@@ -154,6 +161,14 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     if (passed) return
     user.fail()
     tally.errors.count('check', 0, this.#recorder.cleaned(label))
+    this.#reject(reply === undefined ? user.latestGood : reply.good)
+  }
+
+  /** Takes a request out of the goodput. As in k6, it does not count as failed. */
+  #reject(request: GoodRequest | null | undefined): void {
+    if (request == null || request.isRejected) return
+    request.isRejected = true
+    this.#recorder.tallyFor(request.dueAt).found!.step(request.place).rejected++
   }
 
   metric(user: ScriptUser, metric: ScriptMetric, value: number, now: number, tags: ScriptTags | null): void {
@@ -187,6 +202,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     this.#recorder.outstanding--
     tally.completed++
     if (user.failed || error !== null) tally.failed++
+    if (thrown !== null && abort === undefined && !user.failed) this.#reject(user.latestGood)
     this.#recorder.endCarriedOver(user, error !== null)
     if (user.isCarriedOver) this.#countAt(user, now)
     if (error !== null)
@@ -311,6 +327,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     if (exchange.isHttp && exchange.sentAt > 0) user!.inFlight--
     if (exchange.request.redirectedFrom !== undefined && !isRedirect(status)) this.#redirected(exchange)
     step.requests++
+    exchange.good = user!.latestGood = failure === null ? { place, dueAt: user!.requestDueAt, isRejected: false } : null
     if (failure !== null) {
       step.failed++
       user!.fail()

@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls'
-import type { ScriptReply } from '../../script/host.ts'
+import type { GoodRequest, ScriptReply } from '../../script/host.ts'
 import { utf8Of } from '../request/variable-places.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import { statusText } from '../transport/common/response-head.ts'
@@ -87,6 +87,7 @@ export class Reply implements ScriptReply {
   readonly status: number
   readonly error: Failure | null
   isCut = false
+  good: GoodRequest | null = null
   private kept: KeptBody | null
   private readonly head: string
   private fields: ScriptReply['headers'] | null = null

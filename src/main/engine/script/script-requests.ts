@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
-import type { ScriptReply, ScriptRequest } from '../../script/host.ts'
+import type { GoodRequest, ScriptReply, ScriptRequest } from '../../script/host.ts'
 import type { Exchange as CollectedResponse } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import { micros } from '../measure/recorder.ts'
@@ -54,6 +54,8 @@ export class ScriptExchange<User = unknown> {
   /** False for a WebSocket or a gRPC call. */
   isHttp = true
   grpcStatus: number | undefined
+  /** Set when it has ended. */
+  good: GoodRequest | null = null
   resolve: (reply: ScriptReply) => void = NO_CALLBACK
 
   constructor(slot: number) {
@@ -276,6 +278,7 @@ export class ScriptRequests<
     this.#sink.responded(exchange, status, head, body)
     const kept = content === null ? null : keepBody(content, content !== body)
     const reply = new Reply(status, headText, kept, null, timesOf(exchange), target!)
+    reply.good = exchange.good
     reply.isCut = content?.length === MAX_BODY_BYTES
     const { resolve, user } = exchange
     this.#release(exchange)

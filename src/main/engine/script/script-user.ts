@@ -1,5 +1,6 @@
 import type {
   ChannelTarget,
+  GoodRequest,
   GrpcChannel,
   IterationEnd,
   ScriptHost,
@@ -46,7 +47,7 @@ export interface ScriptServices {
   connect(user: ScriptUser, request: SocketRequest, events: SocketEvents): Promise<SocketReply>
   openChannel(user: ScriptUser, target: ChannelTarget): Promise<GrpcChannel>
   pause(user: ScriptUser, ms: number): Promise<void>
-  check(user: ScriptUser, name: string, passed: boolean, tags: ScriptTags | null): void
+  check(user: ScriptUser, name: string, passed: boolean, tags: ScriptTags | null, reply?: ScriptReply): void
   record(user: ScriptUser, metric: ScriptMetric, value: number, tags: ScriptTags | null): void
   groupEnded(user: ScriptUser, group: OpenGroup): void
   log: ScriptHost['log']
@@ -81,6 +82,8 @@ export class ScriptUser implements ScriptHost, PooledUser {
   /** The tally of the latest request. The checks and metrics that follow a request are counted with it. */
   tally!: LiveTally
   requestDueAt = 0
+  /** The request of this iteration that has ended last; null if it has failed. */
+  latestGood: GoodRequest | null = null
   /** When the iteration was due, `performance.now()` ms. */
   dueAt = 0
   /** How late the iteration began, ms. Reset to 0 by its first request, because the delay counts only for that one. */
@@ -129,6 +132,7 @@ export class ScriptUser implements ScriptHost, PooledUser {
     this.inFlight = 0
     this.n = n
     this.tally = tally
+    this.latestGood = null
     this.dueAt = this.requestDueAt = dueAt
     this.lateMs = Math.max(0, now - dueAt)
     this.pausedMs = 0
@@ -166,8 +170,8 @@ export class ScriptUser implements ScriptHost, PooledUser {
     return this.isActive ? this.services.pause(this, ms) : never()
   }
 
-  check(name: string, passed: boolean, tags: ScriptTags | null = null): void {
-    if (this.isActive) this.services.check(this, name, passed, tags)
+  check(name: string, passed: boolean, tags: ScriptTags | null = null, reply?: ScriptReply): void {
+    if (this.isActive) this.services.check(this, name, passed, tags, reply)
   }
 
   record(metric: ScriptMetric, value: number, tags: ScriptTags | null = null): void {

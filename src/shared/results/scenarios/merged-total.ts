@@ -45,6 +45,7 @@ export function mergeTotals(runs: readonly Sums[], named: ReadonlySet<string>): 
       if (place === 0) return
       to.retried += step.retried
       to.unsent += step.unsent
+      to.rejected += step.rejected
       to.ofWarmup += step.ofWarmup
       to.response.merge(step.response)
       to.service.merge(step.service)

@@ -122,6 +122,7 @@ function resultsOf(figures: RunFigures, meta: SummaryMeta, evidence: Evidence): 
       ...(run.scenarioOf === undefined && figures.load.isSteady !== true && withLeft(rare)),
     },
     unanswered: figures.unanswered,
+    ...figures.goodput(),
     rate: { target: targetRate, achieved: achievedRate, ...(shownPer && { shownPer }) },
     responseTime: distributionOf(figures.time('response')),
     histogram: figures.time('response').encode().toBase64(),

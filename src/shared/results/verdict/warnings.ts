@@ -172,6 +172,8 @@ export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolea
   }
   if (threshold.metric === 'failures' || (threshold.metric === 'stream' && threshold.figure === 'lost'))
     return isUpperLimit && !ok
+  if (threshold.metric === 'goodput')
+    return threshold.unit === '%' && (threshold.step === undefined ? value < 100 : isMany(1 - value / 100))
   if (threshold.metric === 'checks') return isMany(1 - value / 100)
   if (threshold.metric !== 'custom' || threshold.figure === 'value') return false
   return threshold.figure === 'rate' ? isMany(isUpperLimit ? value : 1 - value) : isUpperLimit && !ok

@@ -34,6 +34,7 @@ function totalsOf({
   scheduleLag,
   bytes,
   stream,
+  goodput,
 }: SummaryWithoutPoints | ScenarioSummary): RunTotals {
   return {
     targetRate: rate.target,
@@ -45,6 +46,7 @@ function totalsOf({
     failed: ledger.failed,
     dropped: ledger.dropped,
     errorRate: failureRate(ledger),
+    ...(goodput && { goodput }),
     p50: responseTime.p50,
     p90: responseTime.p90,
     p95: responseTime.p95,

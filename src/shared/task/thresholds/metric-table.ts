@@ -83,6 +83,16 @@ export const METRIC_TABLE = {
     k6Name: 'http_reqs',
     initial: ['>=', '50/s'],
   },
+  /** It can also be limited as a share of all requests. */
+  goodput: {
+    ...COUNT,
+    per: 'responses',
+    ofPart: 'good',
+    scopes: ['step', 'transaction'],
+    about: 'load',
+    k6Name: null,
+    initial: ['>', '95%'],
+  },
   stopped: {
     ...SHARE,
     better: 'lower',
@@ -177,6 +187,9 @@ export const METRIC_TABLE = {
   'stream.lost': { ...COUNT, ...STREAM, per: 'run', ofStream: 'lost', about: 'failures', initial: ['<', '1'] },
 } as const satisfies Record<keyof typeof metricLabels, Row>
 
+/** What `goodput` is with a limit in %. Unlike its rate, the share fits any load. */
+const GOOD_SHARE = { ...METRIC_TABLE.goodput, ...SHARE, name: 'goodput', better: 'higher', about: 'failures' } as const
+
 export type MetricName = keyof typeof METRIC_TABLE
 /** A row with its name. */
 export type Metric = { [Name in MetricName]: (typeof METRIC_TABLE)[Name] & { name: Name } }[MetricName]
@@ -196,11 +209,17 @@ export function metricNamed(name: string): Metric | undefined {
 }
 
 /** Undefined for a threshold on a monitored series, and for `count`, `rate` or `value` of a script's own metric. */
-export function metricOfThreshold({ metric, figure }: { metric: string; figure?: string }): Metric | undefined {
+export function metricOfThreshold(threshold: {
+  metric: string
+  figure?: string
+  unit?: string
+}): Metric | typeof GOOD_SHARE | undefined {
+  const { metric, figure, unit } = threshold
+  if (metric === 'goodput' && unit === '%') return GOOD_SHARE
   return metricNamed(metric === 'stream' ? `stream.${figure}` : metric)
 }
 
-export function hasScope(metric: Metric | undefined, scope: MetricScope): boolean {
+export function hasScope(metric: Pick<Row, 'scopes'> | undefined, scope: MetricScope): boolean {
   return metric?.scopes.some((one) => one === scope) === true
 }
 

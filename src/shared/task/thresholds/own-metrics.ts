@@ -33,11 +33,19 @@ export function metricUsesOf(task: WithMetrics): OwnMetric[] {
   const ofSteps = stepsInTask(task).flatMap(({ metrics = {} }) =>
     Object.entries(metrics).map(([name, type]) => ({ name, type })),
   )
-  const ofCode = usedByCode(task, 'metrics').flatMap((use) => {
+  return [...ofSteps, ...metricsOfCode(task)]
+}
+
+/** The counters that code names literally. They are 0 until they count, so that a threshold can allow none. */
+export function countersOfCode(task: WithMetrics): string[] {
+  return metricsOfCode(task).flatMap(({ name, type }) => (type === 'counter' ? name : []))
+}
+
+function metricsOfCode(task: WithMetrics): OwnMetric[] {
+  return usedByCode(task, 'metrics').flatMap((use) => {
     const type = OWN_METRIC_TYPES.find((one) => use.startsWith(`${one} `))
     return type === undefined ? [] : [{ name: use.slice(type.length + 1), type }]
   })
-  return [...ofSteps, ...ofCode]
 }
 
 /** For example `backend: 40 ms (time)`. The same in every language. */
@@ -58,7 +66,8 @@ export function isMetricName(name: string): boolean {
 export function isBuiltInMetric(name: string): boolean {
   return (
     (K6_METRICS as readonly string[]).includes(name) ||
-    metricNamed(name)?.name === name ||
+    // Tasks of 0.5.0 may record a `goodput` of their own.
+    (metricNamed(name)?.name === name && name !== 'goodput') ||
     name === EACH_TRANSACTION ||
     name.startsWith('stampede_')
   )

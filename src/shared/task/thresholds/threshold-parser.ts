@@ -87,6 +87,7 @@ function withName(text: string): { name: string | undefined; condition: string }
 function parseCondition(metric: string, operator: Bound, limit: string): ParsedThreshold {
   if (/^stream\b/i.test(metric)) return parseOfStream(metric, operator, limit)
   const known = metricNamed(metric)
+  if (known?.name === 'goodput' && limit.endsWith('%')) return parseShare(known.name, operator, limit)
   if (known?.kind === 'share') return parseShare(known.name, operator, limit)
   if (known?.kind === 'count' && !('ofStream' in known)) return parseCount(known.name, operator, limit)
   return parseLatency(metric, operator, limit)
@@ -129,7 +130,11 @@ function knownOfStreams(): string[] {
   return METRICS.flatMap((one) => ('ofStream' in one ? `${one.name}${stats[one.kind]}` : []))
 }
 
-function parseShare(metric: MetricOfKind<'share'> | 'requests', operator: Bound, limit: string): ParsedThreshold {
+function parseShare(
+  metric: MetricOfKind<'share'> | 'requests' | 'goodput',
+  operator: Bound,
+  limit: string,
+): ParsedThreshold {
   const row = metricNamed(metric)
   const number = /^(\d{1,6}(?:\.\d{1,6})?)\s*%$/.exec(limit)?.[1]
   if (metric === 'rate' && PER_TIME.test(limit))
@@ -149,7 +154,7 @@ function parseShare(metric: MetricOfKind<'share'> | 'requests', operator: Bound,
   if (Number(number) > 100 && metric !== 'rate')
     return refuseThreshold(msg('threshold.over100', { metric }), msg('threshold.percentRange'))
   const bound = { operator, limit: Number(number) }
-  return accept(metric === 'requests' ? { metric, unit: '%', ...bound } : { metric, ...bound })
+  return accept(metric === 'requests' || metric === 'goodput' ? { metric, unit: '%', ...bound } : { metric, ...bound })
 }
 
 /** Parses `1000` (how many in all), `50/s` and `600/h`. */

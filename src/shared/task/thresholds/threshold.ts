@@ -35,7 +35,7 @@ export const EACH_TRANSACTION = 'each transaction'
  *     requests>1000 · requests>=50/s · iterations>1000 · iterations>=50/s · dropped<10
  *     stream.firstText.p95<1s · stream.tokensPerSecond.p50>30 · stream.tokens>=500/s · stream.open>=2000 · stream.lost<1
  *     login: p95<300ms · "Log in": errors<1% · p95(login)<300ms
- *     succeeded>1000 · order: succeeded>=600/h · each transaction: p95<1s
+ *     goodput>95% · goodput>=20/s · succeeded>1000 · order: succeeded>=600/h · each transaction: p95<1s
  *     p95{status:200}<300ms · requests{status:5xx}<10 · login: requests{status:429}<1%
  *     monitor.host.cpu.mean<80% · db: monitor.pool.waiting.max{subject:shop}<5
  *
@@ -52,7 +52,7 @@ export type Threshold = {
   | { metric: MetricOfKind<'time'>; stat: Stat; operator: Bound; limit: number }
   | { metric: MetricOfKind<'share'>; operator: Bound; limit: number }
   | { metric: MetricOfKind<'count'>; unit: CountUnit; operator: Bound; limit: number }
-  | { metric: 'requests'; unit: '%'; operator: Bound; limit: number }
+  | { metric: 'requests' | 'goodput'; unit: '%'; operator: Bound; limit: number }
   | { metric: 'stream'; figure: StreamTime; stat: Stat; operator: Bound; limit: number }
   | { metric: 'stream'; figure: 'tokensPerSecond'; speed: Stat; unit: ''; operator: Bound; limit: number }
   | { metric: 'stream'; figure: StreamCount; unit: CountUnit; operator: Bound; limit: number }
@@ -125,6 +125,15 @@ export interface StatusFigures extends Pick<StepFigures, 'responseMs' | 'request
   share: number | null
 }
 
+/** The requests that have passed all their checks, and have not failed otherwise. */
+export interface GoodRequests {
+  /** What their rate counts. */
+  requests: number
+  /** Their share is `passed` of `judged`. Both include the connections that are held since the warm-up. */
+  passed: number
+  judged: number
+}
+
 export interface MetricFigures {
   /** Unit of the values of a trend. */
   unit: 'ms' | ''
@@ -144,6 +153,7 @@ export interface StepFigures {
   requests: number
   /** Iterations, or executions of the step or transaction, that have ended without a failure. */
   succeeded: number
+  good: GoodRequests
   /** Set for a transaction whose response time runs from its start to its end. */
   includesPauses?: true
   /** Missing if no response was streamed. */
@@ -359,6 +369,8 @@ export function failsOnlyAtEnd(threshold: Threshold): boolean {
  */
 export function holdsUnmeasured(threshold: Threshold, figures: ThresholdFigures): boolean {
   if (threshold.metric === 'stream' || threshold.metric === 'monitor') return false
+  // k6 has no goodput, and a script that sends nothing has none.
+  if (threshold.metric === 'goodput' && threshold.operator.startsWith('>')) return false
   // The metric was recorded, but its type does not have the figure that the threshold asks for.
   if (metricOf(threshold, figures) !== null) return false
   // The same goes for the status of a group.
@@ -392,13 +404,22 @@ function valueOf(threshold: Threshold, measured: StepFigures, figures: Threshold
     if ('stat' in threshold) return ofStatus.responseMs(threshold.stat)
     return unit === '%' ? percent(ofStatus.share) : inUnit(ofStatus.requests, 'responses')
   }
+  if (metric.name === 'goodput') {
+    const { requests, passed, judged } = measured.good
+    return unit === '%' ? percent(judged === 0 ? null : passed / judged) : inUnit(requests, metric.per)
+  }
   const value = readMetric(metric, statOf(threshold), measured, figures)
   if (metric.kind === 'count') return inUnit(value, metric.per)
   return metric.kind === 'share' ? percent(value) : value
 }
 
 /** The value as it was measured: a share is 0–1, and a count is a total. */
-function readMetric(metric: Metric, stat: Stat | null, measured: StepFigures, run: ThresholdFigures): number | null {
+function readMetric(
+  metric: Exclude<Metric, { name: 'goodput' }>,
+  stat: Stat | null,
+  measured: StepFigures,
+  run: ThresholdFigures,
+): number | null {
   if ('outOf' in metric) {
     const all = run.count(metric.outOf)
     return all === 0 ? null : run.count(metric.count) / all

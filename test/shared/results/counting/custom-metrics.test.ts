@@ -5,6 +5,9 @@ import { mergedMetrics } from '../../../../src/shared/results/counting/totals/me
 import { metricFigures, metricResult } from '../../../../src/shared/results/counting/totals/metric-results.ts'
 import { kindOfMetric, MetricTotals } from '../../../../src/shared/results/counting/totals/metric-totals.ts'
 import { incompleteMetrics } from '../../../../src/shared/results/verdict/name-warnings.ts'
+import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
 import type { OwnMetricType } from '../../../../src/shared/task/metric-types.ts'
 
 type Value = [name: string, type: OwnMetricType, value: number]
@@ -25,6 +28,26 @@ const counters = (from: number, to: number): Value[] =>
   Array.from({ length: to - from }, (_, i) => [`c${from + i}`, 'counter', 1])
 const warningOf = (totals: MetricTotals) =>
   incompleteMetrics({ metrics: totals.all().map((one) => metricResult(one, 1)) })?.key
+
+test('a counter that code names is 0 until it counts, unlike a computed name or another type', () => {
+  const after =
+    "if (pm.response.code === 401) { pm.metrics.counter('refusals'); pm.metrics.gauge('left', 1); pm.metrics.counter('by' + 1) }"
+  const spec = requireTaskSpec({
+    load: { users: 1, iterations: 4 },
+    steps: [{ request: { url: 'http://127.0.0.1/' }, after }],
+    thresholds: ['refusals: count < 10', 'refusals: count > 0', 'refusls: count < 10', 'left: value < 5'],
+  })
+  const aggregate = new RunAggregate(spec, taskLoad(spec).load)
+  aggregate.end(1000)
+  const { figures } = aggregate
+  expect(figures.thresholds().map(({ value, ok }) => [value, ok])).toEqual([
+    [0, true],
+    [0, false],
+    [null, false],
+    [null, false],
+  ])
+  expect(figures.metrics()).toEqual([{ name: 'refusals', type: 'counter', count: 0, perSecond: 0 }])
+})
 
 test('100 computed names add up over nodes', () => {
   const totals = totalsOf(counters(0, 60), counters(0, 100))

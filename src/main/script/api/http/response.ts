@@ -3,7 +3,7 @@ import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import { PARSE_UTF8, type HtmlSelection, type HttpResponse, type UserContext } from '../../user-context.ts'
 import { textOfInvalid, withoutMarks } from '../../body-text.ts'
 import { MAX_BODY_MIB, type ScriptReply, type ScriptRequest } from '../../host.ts'
-import { allowAssignments, DROP_BODY, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
+import { allowAssignments, DROP_BODY, LazyFields, MAKE_FIELDS_OWN, REPLY } from '../../lazy-fields.ts'
 import { responseCookies, type ResponseCookie } from './cookies.ts'
 import { errorCodeOf, errorTextOf, UnsentReply } from './failures.ts'
 import type { ResponseType } from '../user/http-settings.ts'
@@ -36,6 +36,10 @@ export class Response extends LazyFields implements HttpResponse {
     this.#reply = reply
     this.#type = type
     this.url = url
+  }
+
+  override [REPLY](): ScriptReply {
+    return this.#reply
   }
 
   get status(): number {

@@ -1,4 +1,5 @@
 import type { ScriptTags } from '../../host.ts'
+import { replyOf } from '../../lazy-fields.ts'
 import { blocking, expectNoWait } from '../../waiting/current-wait.ts'
 import { createModule } from '../user/create-module.ts'
 import { joinedTags } from '../user/tags.ts'
@@ -45,11 +46,11 @@ function check(
       result = evaluate(names[i]!, checks[names[i]!], value)
     } catch (error) {
       // A check that throws has failed, and ends the iteration.
-      user.host.check(names[i]!, false, tags)
+      user.host.check(names[i]!, false, tags, replyOf(value))
       throw error
     }
     if (result instanceof Promise) return checkRest(user, value, checks, tags, names.slice(i), result, passed)
-    user.host.check(names[i]!, Boolean(result), tags)
+    user.host.check(names[i]!, Boolean(result), tags, result ? undefined : replyOf(value))
     if (!result) passed = false
   }
   return passed
@@ -70,7 +71,7 @@ async function checkRest(
     try {
       result = await (i === 0 ? first : evaluate(name, checks[name], value))
     } finally {
-      user.host.check(name, Boolean(result), tags)
+      user.host.check(name, Boolean(result), tags, replyOf(value))
     }
     if (!result) passed = false
   }

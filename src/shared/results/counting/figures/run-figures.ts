@@ -3,7 +3,8 @@ import { roundedRate, type RatePeriod } from '../../../format.ts'
 import { sum } from '../../../sum.ts'
 import type { LoadPlan } from '../../../task/load/load.ts'
 import type { RateBasis } from '../../../task/load/run-rates.ts'
-import type { ThresholdFigures } from '../../../task/thresholds/threshold.ts'
+import type { GoodRequests, ThresholdFigures } from '../../../task/thresholds/threshold.ts'
+import { countersOfCode } from '../../../task/thresholds/own-metrics.ts'
 import { failureRate } from '../../failed-requests.ts'
 import { mergeHealth, type HealthRange } from '../../health-ranges.ts'
 import type { Histogram } from '../../histogram.ts'
@@ -26,11 +27,13 @@ import { mergeErrors } from '../totals/error-groups.ts'
 import { distributionOf } from '../totals/time-figures.ts'
 import type { CodeDelays } from '../totals/generator-delay.ts'
 import { heldOfRun, noneHeldNow } from '../totals/held-points.ts'
+import { goodOfStep, goodOfWorkload, goodputOf, sumOfGood } from './goodput.ts'
 import { ITERATION_DURATION, requestsPerSecond } from './iterations.ts'
 import { hasKeptUp, jointRates, requestSeconds, stepSeconds, type JointRates } from './joint-rates.ts'
 import { NO_STEP } from '../totals/measured-parts.ts'
 import type { Measurement, Sums } from './measurement.ts'
-import { metricResult } from '../totals/metric-results.ts'
+import { metricFigures, metricResult } from '../totals/metric-results.ts'
+import { kindOfMetric, MetricTotals } from '../totals/metric-totals.ts'
 import { mergeNodes, sumOfLedgers, type NodeTotal } from '../totals/node-total.ts'
 import type { HeldInWarmup } from '../totals/open-connections.ts'
 import { timesOf, type MergedSecond } from '../totals/open-second.ts'
@@ -90,12 +93,16 @@ export class RunFigures {
   readonly #run: MeasuredRun
   readonly #shown: ShownRates
   readonly #watch: ThresholdWatch
+  /** The counters that code names, all at 0. Each stands in until its counter has a value. */
+  readonly #zeros = new MetricTotals()
   #last: Derived | null = null
 
   /** @param failingSinceMs as returned by {@link save}. */
   constructor(spec: ExpandedTask, run: MeasuredRun, failingSinceMs: readonly (number | null)[] = []) {
     this.#spec = spec
     this.#run = run
+    for (const name of spec.workloads.flatMap((one) => countersOfCode(one.spec)))
+      this.#zeros.record(kindOfMetric({ name, type: 'counter' }), 0, 0)
     this.#shown = new ShownRates(spec, () => run.sums.total)
     this.#watch = new ThresholdWatch(spec.thresholds, {
       isScript: this.isScript,
@@ -215,6 +222,7 @@ export class RunFigures {
       failed,
       dropped,
       ...errorRateOf({ completed, failed }, this.inProgress),
+      ...this.goodput(),
       ...timesOf(total.times.response, total.times.service, total.times.lag),
       inFlight: last?.inFlight ?? 0,
       bytesReceived: total.counts.bytesReceived,
@@ -252,6 +260,16 @@ export class RunFigures {
   get #rates(): JointRates {
     const derived = this.#derived
     return (derived.rates ??= jointRates(derived.bases))
+  }
+
+  goodput(): Pick<Summary, 'goodput'> {
+    const values = this.#values
+    return goodputOf(values.good, values.perSecond(values.good.requests, 'responses'), this.ratePeriod)
+  }
+
+  /** The sums of a run with scenarios lack the steps that no threshold names, so each scenario is asked. */
+  get #good(): GoodRequests {
+    return sumOfGood(this.#all(({ sums }) => goodOfWorkload(sums.total, sums.parts)))
   }
 
   /** The period in which rates are shown. */
@@ -303,6 +321,7 @@ export class RunFigures {
       const { requests, failed, retried, unsent, response } = step
       const { times, statuses } = figuresOfStep(step)
       const seconds = this.#stepSeconds(step) ?? this.#seconds
+      const good = goodOfStep(step)
       return {
         name,
         ...(transaction === undefined ? {} : { transaction }),
@@ -313,6 +332,7 @@ export class RunFigures {
         ...(retried > 0 && { retried }),
         failed,
         ...(unsent > 0 && { unsent }),
+        ...goodputOf(good, seconds > 0 ? good.requests / seconds : 0, period),
         ...times,
         ...(this.ended || this.load.isSteady ? { percentiles: percentileGrid(response) } : {}),
         ...statuses,
@@ -330,6 +350,7 @@ export class RunFigures {
       requests: completed,
       perSecond: this.rates().achievedRate,
       failed,
+      ...this.goodput(),
       responseTime: distributionOf(this.time('response')),
       serviceTime: distributionOf(this.time('service')),
       ...(stream && { stream }),
@@ -338,10 +359,11 @@ export class RunFigures {
 
   /** The metrics that code has created, and `iteration_duration` unless that would only repeat the response time. */
   metrics(): MetricResult[] {
-    const metrics = this.sums.total.metrics
-      .all()
-      .filter(({ name }) => this.#hasSteps || name !== ITERATION_DURATION.name)
-    return metrics.map((metric) => metricResult(metric, this.#seconds))
+    const { metrics } = this.sums.total
+    return [
+      ...metrics.all().filter(({ name }) => this.#hasSteps || name !== ITERATION_DURATION.name),
+      ...this.#zeros.all().filter(({ name }) => metrics.get(name) === null),
+    ].map((metric) => metricResult(metric, this.#seconds))
   }
 
   nodes(): ReadonlyMap<string, Readonly<NodeTotal>> {
@@ -368,8 +390,13 @@ export class RunFigures {
   #ownValues(): ThresholdFigures {
     const { isScript, inProgress, sums } = this
     const times = { seconds: this.#seconds, requestSeconds: this.#requestSeconds }
-    const rates = { ...this.#rates, ...times, hasSteps: this.#hasSteps, isScript, inProgress }
-    return this.gauges.addTo(figuresOf(sums.total, rates, sums.parts, (step) => this.#stepSeconds(step)))
+    const rates = { ...this.#rates, ...times, hasSteps: this.#hasSteps, isScript, inProgress, good: this.#good }
+    const figures = figuresOf(sums.total, rates, sums.parts, (step) => this.#stepSeconds(step))
+    const ofMetric: ThresholdFigures['ofMetric'] = (name) => {
+      const zero = this.#zeros.get(name)
+      return figures.ofMetric(name) ?? (zero && metricFigures(zero, times.seconds))
+    }
+    return this.gauges.addTo({ ...figures, ofMetric })
   }
 
   get #valuesWithoutDelay(): ThresholdFigures {

@@ -1,5 +1,5 @@
 import { parseThreshold } from '../../../task/thresholds/threshold-parser.ts'
-import { metricNamed } from '../../../task/thresholds/metric-table.ts'
+import { metricOfThreshold } from '../../../task/thresholds/metric-table.ts'
 import type { ThresholdResult } from '../../summary.ts'
 import { canonical } from '../../../task/thresholds/written-thresholds.ts'
 import type { ExpandedTask } from '../../../task/scenarios/scenarios.ts'
@@ -41,9 +41,10 @@ function mayStop(expression: string, value: number, run: JudgedRun): boolean {
   if (!parsed.ok) return true
   const { metric, operator, limit } = parsed.threshold
   if (metric === 'rate') return run.atMs - run.load.warmupMs >= RATE_SETTLES_MS
-  const row = metricNamed(metric)
-  const isShareOfFailures = row?.kind === 'share' && row.about === 'failures'
-  return !isShareOfFailures || operator.startsWith('>') || !mayBeChance(value / 100, limit / 100, run)
+  const row = metricOfThreshold(parsed.threshold)
+  if (row?.kind !== 'share' || row.about !== 'failures') return true
+  if (row.better === 'higher') return operator.startsWith('<') || !mayBeChance(1 - value / 100, 1 - limit / 100, run)
+  return operator.startsWith('>') || !mayBeChance(value / 100, limit / 100, run)
 }
 
 /**

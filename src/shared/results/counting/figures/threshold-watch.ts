@@ -9,6 +9,7 @@ import {
   formatPlainThreshold,
   formatThreshold,
   judge,
+  type GoodRequests,
   type StepFigures,
   type Threshold,
   type MetricFigures,
@@ -17,6 +18,7 @@ import {
 import { FAILED_REQUESTS } from '../../../task/thresholds/k6-metrics.ts'
 import type { CountName } from '../../../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../../../task/thresholds/threshold-parser.ts'
+import { goodOfStep, goodOfWorkload } from './goodput.ts'
 import { ITERATION_DURATION } from './iterations.ts'
 import { metricFigures } from '../totals/metric-results.ts'
 import { NO_STEP, figuresOfParts, type MeasuredPart } from '../totals/measured-parts.ts'
@@ -139,7 +141,7 @@ function watched(text: string, failingSinceMs: number | null): Watched {
  * The unrounded values that thresholds are compared with.
  * @param rates `ofTarget`: null without a target rate. `achieved`: iterations per second. `seconds`: run duration.
  * `requestSeconds`: what requests of steps are divided by. `inProgress`: iterations that have not ended yet.
- * `begun`: answered iterations per second in which users began them.
+ * `begun`: answered iterations per second in which users began them. `good`: of all scenarios.
  * @param parts the step or transaction for each element of `steps`.
  * @param secondsOf see `stepSeconds`.
  */
@@ -154,6 +156,7 @@ export function figuresOf(
     isScript?: boolean
     inProgress?: number
     begun?: number | undefined
+    good?: GoodRequests
   },
   parts: readonly MeasuredPart[] = [],
   secondsOf: (step: StepTotal) => number | null = () => null,
@@ -175,8 +178,11 @@ export function figuresOf(
     count: countReader(total, inProgress),
     succeeded: completed - failed,
     requests: counts.requests,
+    good: rates.good ?? goodOfWorkload(total, parts),
     ...streamFigures(stream),
     perSecond(count, per) {
+      // Steps have responses long before the first iteration ends.
+      if (hasSteps && per === 'responses') return requestSeconds > 0 ? count / requestSeconds : null
       // Users who hold a connection may complete no iteration before the end.
       if (completed === 0) return per === 'run' && stream?.held && seconds > 0 ? count / seconds : null
       const answered = Math.max(1, completed - unanswered - carriedOver.unanswered)
@@ -184,8 +190,10 @@ export function figuresOf(
       if (per === 'succeeded') return ((rates.begun ?? achieved) * count) / answered
       // As in k6, the rates of a script include failures and refer to the whole run.
       if (isScript || per === 'run') return seconds > 0 ? count / seconds : null
-      if (hasSteps && per !== 'iterations') return requestSeconds > 0 ? count / requestSeconds : null
-      return (achieved * count) / (per === 'responses' ? answered : completed)
+      if (hasSteps && per === 'requests') return requestSeconds > 0 ? count / requestSeconds : null
+      // A request that could not connect has ended, but was never sent.
+      const ended = per === 'requests' ? Math.max(1, Math.min(completed, counts.requests)) : completed
+      return (achieved * count) / (per === 'responses' ? answered : ended)
     },
     ofStatus(filter) {
       const ended = parts.length === 0 ? counts.completed : requestsIn(steps, parts).requests
@@ -248,11 +256,13 @@ function failedRequests(ended: RequestCounts, steps: readonly StepTotal[]): Metr
 }
 
 function stepFigures(
-  { requests, failed, retried, response, service, stream }: StepTotal,
+  step: StepTotal,
   { transaction, includesPauses, maxRequests }: MeasuredPart,
   inProgress: number,
 ): StepFigures {
-  const ended = withHeld({ requests: requests - retried, failed }, stream).requests
+  const { requests, failed, response, service, stream } = step
+  const good = goodOfStep(step)
+  const ended = good.judged
   // Any iteration in progress may be inside a transaction of several requests, which ends early if it fails.
   const begun = ended + (maxRequests > 1 ? inProgress : 0)
   return {
@@ -261,6 +271,7 @@ function stepFigures(
     errorRate: ended === 0 ? null : failed / begun,
     requests,
     succeeded: ended - failed,
+    good,
     ...(includesPauses && { includesPauses }),
     ...streamFigures(stream),
     ...(transaction ? {} : { ofStatus: (filter: string) => statusFigures(filter, response, requests) }),

@@ -2,11 +2,18 @@ import { significant } from '../../../format.ts'
 import { checksOf } from '../../../task/expressions/check.ts'
 import { hasSteps, stepTasks } from '../../../task/steps/steps.ts'
 import type { CountName } from '../../../task/thresholds/metric-table.ts'
-import type { MetricFigures, Stat, StepFigures, ThresholdFigures } from '../../../task/thresholds/threshold.ts'
+import type {
+  GoodRequests,
+  MetricFigures,
+  Stat,
+  StepFigures,
+  ThresholdFigures,
+} from '../../../task/thresholds/threshold.ts'
 import { countsOfChecks } from '../totals/check-share.ts'
 import { statMs } from '../totals/time-figures.ts'
 import type { GeneratorDelay } from '../totals/generator-delay.ts'
 import type { Histogram } from '../../histogram.ts'
+import { goodOfStep } from './goodput.ts'
 import { ITERATION_DURATION } from './iterations.ts'
 import { NO_STEP, figuresOfParts, type MeasuredPart } from '../totals/measured-parts.ts'
 import type { ResponseTimes } from '../totals/response-times.ts'
@@ -94,6 +101,7 @@ export function withoutDelay(
     count: (name) => corrected[name] ?? shown.count(name),
     succeeded: withHeldBack(Math.min(iterations, shown.succeeded + delay.failures + slow)),
     requests: withHeldBack(counts.requests),
+    good: withMoreGood(shown.good, delay.failures + slow, withHeldBack),
     perSecond: (count, per) => shown.perSecond(count, per),
     ...statusesWithoutDelay(shown, times.response, delay.delays, fastestMs, withHeldBack),
     ofMetric(name) {
@@ -118,6 +126,11 @@ export function withoutDelay(
 
 function withFewerFailures(errorRate: number | null, failed: number, fewer: number): number | null {
   return errorRate === null || failed === 0 ? errorRate : errorRate * Math.max(0, 1 - fewer / failed)
+}
+
+function withMoreGood(shown: GoodRequests, more: number, withHeldBack: (requests: number) => number): GoodRequests {
+  const passed = Math.min(shown.judged, shown.passed + more)
+  return { ...shown, passed, requests: withHeldBack(shown.requests + passed - shown.passed) }
 }
 
 /** Only times that begin with the request are corrected. A delay can make gaps and speeds better as well as worse. */
@@ -169,6 +182,7 @@ function stepWithoutDelay(
     errorRate: withFewerFailures(shown?.errorRate ?? null, failed, mayHavePassed),
     requests: withHeldBack(requests),
     succeeded: withHeldBack((shown?.succeeded ?? requests - failed) + Math.min(failed, mayHavePassed)),
+    good: withMoreGood(shown?.good ?? goodOfStep(NO_STEP), mayHavePassed, withHeldBack),
     ...streamWithoutDelay(stream, delays),
   }
 }

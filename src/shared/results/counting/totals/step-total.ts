@@ -9,6 +9,7 @@ export interface StepTotal {
   failed: number
   retried: number
   unsent: number
+  rejected: number
   ofWarmup: number
   readonly response: ResponseTimes
   readonly service: Histogram
@@ -19,6 +20,7 @@ export interface StepTotal {
 export type ReadStep = Pick<StepTally, 'requests' | 'failed'> & {
   retried: number
   unsent: number
+  rejected: number
   ofWarmup: number
   response: Cells
   statuses: StatusCells
@@ -29,11 +31,23 @@ export type ReadStep = Pick<StepTally, 'requests' | 'failed'> & {
 /** Throws AppError `bad-input` for a damaged histogram. */
 export function readSteps(steps: readonly StepTally[] | undefined): ReadStep[] {
   return (steps ?? []).map(
-    ({ requests, failed, retried = 0, unsent = 0, ofWarmup = 0, response, statusTimes, service, stream }) => ({
+    ({
+      requests,
+      failed,
+      retried = 0,
+      unsent = 0,
+      rejected = 0,
+      ofWarmup = 0,
+      response,
+      statusTimes,
+      service,
+      stream,
+    }) => ({
       requests,
       failed,
       retried,
       unsent,
+      rejected,
       ofWarmup,
       response: readCells(response),
       statuses: readStatuses(statusTimes),
@@ -48,12 +62,13 @@ export function readSteps(steps: readonly StepTally[] | undefined): ReadStep[] {
  * @param places indexes of the totals. Default: the order of the steps.
  */
 export function addSteps(to: StepTotal[], steps: readonly ReadStep[], places?: readonly number[]): void {
-  steps.forEach(({ requests, failed, retried, unsent, ofWarmup, response, statuses, service, stream }, i) => {
+  steps.forEach(({ requests, failed, retried, unsent, rejected, ofWarmup, response, statuses, service, stream }, i) => {
     const total = stepAt(to, places?.[i] ?? i)
     total.requests += requests
     total.failed += failed
     total.retried += retried
     total.unsent += unsent
+    total.rejected += rejected
     total.ofWarmup += ofWarmup
     total.response.mergeCells(response, statuses)
     total.service.mergeCells(service)
@@ -67,6 +82,7 @@ export function newStepTotal(): StepTotal {
     failed: 0,
     retried: 0,
     unsent: 0,
+    rejected: 0,
     ofWarmup: 0,
     response: new ResponseTimes('sparse'),
     service: new Histogram('sparse'),
@@ -84,11 +100,12 @@ export function encodedSteps(steps: readonly StepTotal[]): Pick<Tally, 'steps'> 
   return steps.length === 0
     ? {}
     : {
-        steps: steps.map(({ requests, failed, retried, unsent, ofWarmup, response, service, stream }) => ({
+        steps: steps.map(({ requests, failed, retried, unsent, rejected, ofWarmup, response, service, stream }) => ({
           requests,
           failed,
           ...(retried > 0 && { retried }),
           ...(unsent > 0 && { unsent }),
+          ...(rejected > 0 && { rejected }),
           ...(ofWarmup > 0 && { ofWarmup }),
           response: response.encode(),
           statusTimes: response.encodeStatuses(),
@@ -101,7 +118,7 @@ export function encodedSteps(steps: readonly StepTotal[]): Pick<Tally, 'steps'> 
 /** Resets the totals. The histograms are reused, because creating them takes longer than filling them. */
 export function clearSteps(steps: readonly StepTotal[]): void {
   for (const step of steps) {
-    step.requests = step.failed = step.retried = step.unsent = step.ofWarmup = 0
+    step.requests = step.failed = step.retried = step.unsent = step.rejected = step.ofWarmup = 0
     if (step.response.count > 0) step.response.clear()
     if (step.service.count > 0) step.service.clear()
     step.stream = undefined
