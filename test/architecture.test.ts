@@ -404,6 +404,13 @@ describe('source code', () => {
     expect(found).toEqual([])
   })
 
+  test('keeps the requests of a user apart from its iteration, and the kind of a load inside its feed', () => {
+    const textOf = (path: string): string => readFileSync(join(source, 'main/engine', path), 'utf8')
+    expect(textOf('iteration/state/iteration.ts')).not.toMatch(/CompiledRequest|\b(?:whole|file|ofCode)\b/)
+    expect(textOf('iteration/iteration-lane.ts')).not.toMatch(/CompiledRequest|LaneSink/)
+    expect(textOf('threads/thread-run.ts')).not.toContain('instanceof')
+  })
+
   test('does not accept a task where a workload is needed', () => {
     const program = programOf(['shared/task/workload.ts'])
     const checker = program.getTypeChecker()

@@ -8,7 +8,7 @@
  * token. Prints {"requests", "failed", "cpuUs"} after the warm-up; the CPU time is per request.
  */
 import { createIterationLane, prepareSteps } from '../../src/main/engine/iteration/create-iteration-lane.ts'
-import type { IterationSink } from '../../src/main/engine/iteration/state/iteration.ts'
+import type { IterationSink } from '../../src/main/engine/iteration/state/iteration-sink.ts'
 import { hasSteps } from '../../src/shared/task/steps/steps.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { onlyWorkload } from '../../src/shared/task/workload.ts'

@@ -1,6 +1,7 @@
 import type { Engine, EnginePlan, EngineRun } from '../../src/main/engine/run/plan.ts'
 import { SampleStream } from '../../src/main/engine/threads/thread-merger.ts'
-import { ClosedFeed, OpenFeed } from '../../src/main/engine/schedule/feed.ts'
+import { ClosedFeed } from '../../src/main/engine/schedule/closed-feed.ts'
+import { OpenFeed } from '../../src/main/engine/schedule/open-feed.ts'
 import { Schedule } from '../../src/main/engine/schedule/schedule.ts'
 import type { AppError } from '../../src/shared/errors.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
@@ -139,7 +140,7 @@ export class SimulatedRun implements EngineRun {
   setProfile(profile: LoadProfile): void {
     this.catchUp()
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
-    else this.#feed.setUsers(profile)
+    else this.#feed.setProfile(profile)
     this.#wait()
   }
 

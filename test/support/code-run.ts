@@ -1,7 +1,7 @@
 import { decideStepLanes } from '../../src/main/engine/iteration/choose-step-lanes.ts'
 import { prepareCode } from '../../src/main/engine/code/lane/coded-steps.ts'
 import { createIterationLane, prepareSteps } from '../../src/main/engine/iteration/create-iteration-lane.ts'
-import type { IterationSink } from '../../src/main/engine/iteration/state/iteration.ts'
+import type { IterationSink } from '../../src/main/engine/iteration/state/iteration-sink.ts'
 import { MetricValues } from '../../src/main/engine/iteration/recorders/metric-values.ts'
 import { mayReachFor } from '../../src/main/engine/request/destination.ts'
 import { cursorsOf } from '../../src/main/engine/request/variables.ts'
@@ -50,14 +50,14 @@ export async function runCode(
       return checks.judge(exchange, new Float64Array(checks.count), new Float64Array(checks.count))
     },
     responded: () => {},
-    stepEnded: ({ step, user, failure, stepDueAt, stepSentAt }, now) => {
+    stepEnded: ({ step, user, failure, dueAt, sentAt }, now) => {
       const { name } = spec.steps[step]
       run.steps.push({
         name,
         user: user.number,
         failure: failure && english(failure.message),
-        responseMs: now - stepDueAt,
-        serviceMs: now - stepSentAt,
+        responseMs: now - dueAt,
+        serviceMs: now - sentAt,
       })
     },
     flowCodeEnded: ({ step, failure }) =>

@@ -3,7 +3,7 @@ import { VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import { MAX_THINK_MS } from '../../../shared/task/steps/steps.ts'
 import { DEFAULT_WAIT } from '../../../shared/task/steps/with-others.ts'
 import type { FlowWaits } from '../iteration/flow/flow-waits.ts'
-import type { Iteration } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
 import type { QueueItem } from '../queues/queue-messages.ts'
 import { valueOfJson } from './exact-json.ts'
 import type { ScriptCall } from './script-call.ts'
@@ -19,7 +19,7 @@ export interface CodeQueues {
 /** @param waits undefined in the setup and the teardown. @param running the script that calls, and its iteration. */
 export function codeQueues(
   waits: FlowWaits | undefined,
-  running: () => { call: ScriptCall; iteration: Iteration },
+  running: () => { call: ScriptCall; flight: Flight },
 ): CodeQueues {
   const having = (queue: unknown): FlowWaits => {
     if (typeof queue === 'string' && waits?.has(queue) === true) return waits
@@ -32,15 +32,15 @@ export function codeQueues(
       const text = textOfVariable(value)
       if (text === null) throw new TypeError('pm.queues.put needs a value')
       const type = isJsonValue(value) ? VALUE_TYPES.json : VALUE_TYPES.string
-      having(queue).put(running().iteration, queue as string, { text, type })
+      having(queue).put(running().flight, queue as string, { text, type })
     },
     take(queue, wait = DEFAULT_WAIT) {
       const waitMs = typeof wait === 'number' ? wait : parseDuration(String(wait))
       if (waitMs === null || !(waitMs >= 0 && waitMs <= MAX_THINK_MS))
         throw new RangeError("pm.queues.take waits for at most 10 minutes, written as '10s' or in ms")
-      const { call, iteration } = running()
+      const { call, flight } = running()
       const { promise, resolve } = Promise.withResolvers<unknown>()
-      const end = having(queue).take(iteration, queue as string, waitMs, (item) =>
+      const end = having(queue).take(flight, queue as string, waitMs, (item) =>
         resume(() => resolve(valueOfItem(item, call.keepsTypes))),
       )
       const resume = call.suspendUntil(end)

@@ -1,6 +1,6 @@
 import type { SharedValue } from '../../../shared/task/values/shared-values.ts'
 import { CodeSecrets, secretsOfNamed, secretsPassedOn } from '../iteration/state/code-secrets.ts'
-import type { Iteration } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import { MAX_SHARED_MIB, type SharedStore } from '../shared-values/shared-store.ts'
 import { parseForCode } from './exact-json.ts'
@@ -17,10 +17,10 @@ export interface Sharing {
   store: SharedStore
   /** Removes the secrets of the task. `secretsOf` returns those of an iteration. */
   scrub: Scrub
-  secretsOf: (iteration: Iteration) => readonly string[]
+  secretsOf: (flight: Flight) => readonly string[]
 }
 
-type Running = () => { iteration: Iteration }
+type Running = () => { flight: Flight }
 
 /** `pm.shared` of one user: JSON values for all users of a run. Postman does not have it. */
 export class CodeShared {
@@ -87,14 +87,14 @@ export class CodeShared {
     const present = store.values.get(name)
     if (present?.json === json) return present
     const text = typeof value === 'string' ? value : json
-    const found = [...secretsOfNamed(name, text), ...secretsPassedOn(text, secretsOf(this.#running().iteration), scrub)]
+    const found = [...secretsOfNamed(name, text), ...secretsPassedOn(text, secretsOf(this.#running().flight), scrub)]
     const secrets = [...new Set(found)].filter(({ length }) => length <= MAX_SECRET_CHARACTERS).slice(0, MAX_SECRETS)
     return secrets.length === 0 ? { json } : { json, secrets }
   }
 
   #learn(name: string, { json, secrets }: SharedValue): void {
     if (secrets !== undefined)
-      (this.#running().iteration.user.codeSecrets ??= new CodeSecrets()).set(`shared ${name}`, json, secrets)
+      (this.#running().flight.user.codeSecrets ??= new CodeSecrets()).set(`shared ${name}`, json, secrets)
   }
 }
 

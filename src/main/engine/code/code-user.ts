@@ -1,6 +1,6 @@
 import { format } from 'node:util'
 import type { LogLevel } from '../../../shared/contract/script-log.ts'
-import type { Iteration } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
 import { SHARE, userFunction, type CompiledCode, type TaskCode } from './compiled-code.ts'
 import { insomniaOf } from './insomnia.ts'
 import { LIBRARY_GLOBALS } from './libraries.ts'
@@ -21,7 +21,7 @@ type LazyLog = (level: LogLevel, text: string | (() => string)) => void
 /** What the code of all users of a thread has in common. */
 export interface CodeSurroundings {
   code: TaskCode
-  log(iteration: Iteration, ...line: Parameters<LazyLog>): void
+  log(flight: Flight, ...line: Parameters<LazyLog>): void
   modules: LoadedModules
   /** What `require` gives for the adapters that scripts name. */
   adapters: ReadonlyMap<string, (user: CodeUser) => unknown>
@@ -34,7 +34,7 @@ const HIDDEN = new Set(['process', 'navigator', 'localStorage', 'sessionStorage'
 
 /** The globals that differ between users, or that only code has. Each is made when a user first names it. */
 const OWN_GLOBALS: Readonly<Record<string, (user: CodeUser) => unknown>> = {
-  console: ({ surroundings, variables }) => codeConsole((...line) => surroundings.log(variables.iteration, ...line)),
+  console: ({ surroundings, variables }) => codeConsole((...line) => surroundings.log(variables.flight, ...line)),
   require: (user) => (name: unknown) => {
     const { modules, adapters } = user.surroundings
     return adapters.get(String(name))?.(user) ?? modules.require(String(name))
@@ -121,16 +121,16 @@ export class CodeUser implements ProxyHandler<object> {
   }
 
   /** Calls `ended` when the script has ended, which is often before this returns. */
-  run(code: CompiledCode, iteration: Iteration, context: ScriptContext & CallWatcher, ended: () => void): ScriptCall {
+  run(code: CompiledCode, flight: Flight, context: ScriptContext & CallWatcher, ended: () => void): ScriptCall {
     const call = new ScriptCall(code, context)
     const share = (declared: object): void =>
       void Object.defineProperties(this.#assigned, Object.getOwnPropertyDescriptors(declared))
     const start = (): void => {
       this.#running = { call, context }
-      this.variables.enter(iteration, context.habits, () => context.refreshRequest())
+      this.variables.enter(flight, context.habits, () => context.refreshRequest())
       call.start(
         () =>
-          this.surroundings.modules.calledBy({ call, iteration }, () =>
+          this.surroundings.modules.calledBy({ call, flight }, () =>
             code.run(this.globals, () => this.globalObject(), share),
           ),
         () => {

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { compileFunction } from 'node:vm'
 import type { CodePlace } from '../../../shared/task/code.ts'
 import { findCodeModule, isRelativeModule } from '../../../shared/task/code-modules.ts'
-import type { Iteration } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
 import { LIBRARY_GLOBALS, requireLibrary } from './libraries.ts'
 import type { ScriptCall } from './script-call.ts'
 import { watchedText } from './watched-text.ts'
@@ -29,7 +29,7 @@ export interface ModuleSurroundings {
 /** The script for which the code of a module is running. */
 interface Caller {
   call: ScriptCall
-  iteration: Iteration
+  flight: Flight
 }
 
 export class LoadedModules {

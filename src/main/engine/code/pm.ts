@@ -1,7 +1,8 @@
 import type * as Sdk from 'postman-collection'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
-import type { Iteration, SendingHabits } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
+import type { SendingHabits } from '../iteration/code-requests.ts'
 import { expect } from './chai-chains.ts'
 import type { CodeResponse } from './code-response.ts'
 import { codeCookies } from './code-cookies.ts'
@@ -153,8 +154,8 @@ export class Pm {
 
   get cookies(): Sdk.CookieList {
     const url = this.variables.replaceIn(String(this.request?.url ?? ''))
-    const { iteration, habits } = this.#user.variables
-    return codeCookies(iteration.jar, url, () => this.#user.running.call, habits.clearsCookiesByPath)
+    const { flight, habits } = this.#user.variables
+    return codeCookies(flight.jar, url, () => this.#user.running.call, habits.clearsCookiesByPath)
   }
 
   /** Postman shows its result next to a response. newman ignores it too. */
@@ -197,8 +198,8 @@ export class Pm {
     }
   }
 
-  #caller(): { call: ScriptCall; iteration: Iteration } {
-    return { call: this.#user.running.call, iteration: this.#user.variables.iteration }
+  #caller(): { call: ScriptCall; flight: Flight } {
+    return { call: this.#user.running.call, flight: this.#user.variables.flight }
   }
 
   #send(request: unknown, callback: Answered): this {

@@ -6,7 +6,7 @@ import { formPairs } from '../../../shared/task/request/form-text.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
-import type { Iteration } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
 import {
   encodedRequest,
   partsOfRequest,
@@ -20,9 +20,9 @@ import type { StepRequest, StepRequestParts } from './step-request.ts'
 import { compilePlainText } from './task-variables.ts'
 import type { VariableScope } from './variable-scopes.ts'
 
-export function compilePostmanRequest(parts: StepRequestParts): (iteration: Iteration) => StepRequest {
+export function compilePostmanRequest(parts: StepRequestParts): (flight: Flight) => StepRequest {
   const written = compileWritten(parts)
-  return (iteration) => new PostmanRequest(parts, () => written(iteration))
+  return (flight) => new PostmanRequest(parts, () => written(flight))
 }
 
 /** A request of Postman. Code sees it with `{{name}}`, and the variables are replaced when the scripts have ended. */
@@ -149,7 +149,7 @@ function isType([name]: Pair): boolean {
 }
 
 /** Returns the request of a step in Postman's syntax. */
-function compileWritten(ofStep: StepRequestParts): (iteration: Iteration) => RequestParts {
+function compileWritten(ofStep: StepRequestParts): (flight: Flight) => RequestParts {
   const { step, sources, requests } = ofStep
   const auth = ofStep.auth && isGivenHeader(step, headerOfAuth(ofStep.auth)) ? undefined : ofStep.auth
   const { method, url, headers } = step.request
@@ -168,16 +168,16 @@ function compileWritten(ofStep: StepRequestParts): (iteration: Iteration) => Req
     if (text.includes('{{')) texts.set(text, compilePlainText(text, { ...sources, seed: sources.seed + texts.size }))
     return text
   })
-  return (iteration) => {
-    requests.enter(iteration)
-    const parts = withPartTexts(written, (text) => texts.get(text)?.(iteration.n) ?? text)
+  return (flight) => {
+    requests.enter(flight)
+    const parts = withPartTexts(written, (text) => texts.get(text)?.(flight.n) ?? text)
     if (hasBase) parts.url = base.text + parts.url
     if (auth?.type === 'oauth2') parts.auth = { type: 'bearer', values: { token: sources.token?.() ?? '' } }
-    const leftOut = requests.leftOut(iteration)
+    const leftOut = requests.leftOut(flight)
     if (leftOut.includes(null)) parts.auth = null
     if (leftOut.length > 0) parts.headers = parts.headers.filter(([name]) => !leftOut.includes(name))
     if (body !== undefined) return kind === undefined ? parts : { ...parts, body: bodyOfKind(kind, parts.body) }
-    const built = requests.builtFor(iteration)
+    const built = requests.builtFor(flight)
     const type = built.headers.filter(
       ([name]) => name === 'Content-Type' && !parts.headers.some(([own]) => /^content-type$/i.test(own)),
     )

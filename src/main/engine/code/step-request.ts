@@ -6,7 +6,7 @@ import { variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import type { AuthSpec, RequestSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { ValueSources } from '../request/variables.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
-import type { Iteration } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
 import type { StepRequests } from '../iteration/step-requests.ts'
 import { withoutCredentials } from '../iteration/targets/step-links.ts'
 import { encodedCall, withJsonBody } from './grpc-request.ts'
@@ -41,11 +41,11 @@ export interface StepRequestParts {
 
 const NO_BYTES = Buffer.alloc(0)
 
-export function compileFilledRequest(parts: StepRequestParts): (iteration: Iteration) => StepRequest {
+export function compileFilledRequest(parts: StepRequestParts): (flight: Flight) => StepRequest {
   const { headers, form, multipart, upload } = parts.step.request
   const kind = form ? 'urlencoded' : multipart ? 'formdata' : upload && 'file'
   const hasHost = writtenHeaderName(headers, 'host') !== undefined
-  return (iteration) => new FilledRequest(parts, iteration, kind, hasHost)
+  return (flight) => new FilledRequest(parts, flight, kind, hasHost)
 }
 
 /** The request of an ordinary step. Code sees it with its variables filled in, so what it signs is what is sent. */
@@ -53,7 +53,7 @@ class FilledRequest implements StepRequest, BuiltRequest {
   kind: string | undefined
   readonly hasHost: boolean
   readonly #parts: StepRequestParts
-  readonly #iteration: Iteration
+  readonly #flight: Flight
   #live: LiveRequest | null = null
   #last: ReturnType<StepRequests['watched']> | null = null
   /** Set when the request can no longer change. */
@@ -61,9 +61,9 @@ class FilledRequest implements StepRequest, BuiltRequest {
   #first: CompiledRequest | null = null
   #order: ScriptOrder | null = null
 
-  constructor(parts: StepRequestParts, iteration: Iteration, kind: string | undefined, hasHost: boolean) {
+  constructor(parts: StepRequestParts, flight: Flight, kind: string | undefined, hasHost: boolean) {
     this.#parts = parts
-    this.#iteration = iteration
+    this.#flight = flight
     this.kind = kind
     this.hasHost = hasHost
   }
@@ -75,7 +75,7 @@ class FilledRequest implements StepRequest, BuiltRequest {
   built(): CompiledRequest {
     if (this.#sent !== null) return this.#sent()
     if (this.#last?.isStale() !== false) {
-      this.#last = this.#parts.requests.watched(this.#iteration)
+      this.#last = this.#parts.requests.watched(this.#flight)
       this.#last.request = withJsonBody(this.#last.request)
     }
     this.#first ??= this.#last.request
@@ -105,9 +105,9 @@ class FilledRequest implements StepRequest, BuiltRequest {
 
   finish(): CompiledRequest | null {
     // A parallel step may change the values while this one waits for a connection.
-    if (this.#live === null && this.#iteration.whole === null) return null
+    if (this.#live === null && this.#flight.isMain) return null
     // An access token may be new, although the values are the same.
-    const fresh = withJsonBody(this.#parts.requests.builtFor(this.#iteration))
+    const fresh = withJsonBody(this.#parts.requests.builtFor(this.#flight))
     const built = this.#last?.request.wire.equals(fresh.wire) === true ? this.#last.request : fresh
     this.#sent = () => built
     const parts = this.#live?.changed() ?? null
@@ -122,7 +122,7 @@ class FilledRequest implements StepRequest, BuiltRequest {
     this.kind = this.#live!.kind
     // An environment has moved the URL of the step already.
     const isMoved = parts.url.startsWith(`${originText(built)}/`)
-    const { host, port, tls, proxy } = this.#parts.requests.homeOf(this.#iteration)
+    const { host, port, tls, proxy } = this.#parts.requests.homeOf(this.#flight)
     const route = { ...this.#parts.route, like: { ...this.#parts.route.like, host, port, tls, proxy } }
     const encodeUrl: RequestRoute['encodeUrl'] = (text) => {
       const [, origin = '', target = ''] = /^(\s*(?:[a-z][a-z\d+.-]*:\/\/)?[^/?#]*)\/?([^#]*)/i.exec(text)!
@@ -140,7 +140,7 @@ class FilledRequest implements StepRequest, BuiltRequest {
   }
 
   responded(sent: () => CompiledRequest): void {
-    const { own } = this.#iteration
+    const { own } = this.#flight
     let request: CompiledRequest | undefined
     this.#sent = () => (request ??= withJsonBody(own ?? sent()))
     this.#live = null

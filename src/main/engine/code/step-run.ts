@@ -8,7 +8,10 @@ import type { OwnMetricType } from '../../../shared/task/metric-types.ts'
 import type { StepSpec } from '../../../shared/task/task.ts'
 import type { Exchange } from '../measure/checks.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
-import type { CodeRequest, Iteration, IterationSink, SendingHabits, StepFailure } from '../iteration/state/iteration.ts'
+import type { CodeRequest, SendingHabits } from '../iteration/code-requests.ts'
+import type { Flight } from '../iteration/state/flight.ts'
+import type { IterationSink } from '../iteration/state/iteration-sink.ts'
+import type { StepFailure } from '../iteration/state/step-failure.ts'
 import { CodeResponse, copiedExchange } from './code-response.ts'
 import type { CodeUser } from './code-user.ts'
 import type { CompiledCode } from './compiled-code.ts'
@@ -31,7 +34,7 @@ export interface RunSurroundings {
   summary: unknown
   sink: IterationSink
   route: RequestRoute
-  send: (iteration: Iteration, request: CompiledRequest, answer: CodeRequest) => void
+  send: (flight: Flight, request: CompiledRequest, answer: CodeRequest) => void
 }
 
 const MAX_MESSAGE_CHARACTERS = 500
@@ -55,7 +58,7 @@ export class StepRun implements ScriptContext, CallWatcher {
   next: { name: unknown } | null = null
   checksStatus: boolean | null = null
   readonly #surroundings: RunSurroundings
-  readonly #iteration: Iteration
+  readonly #flight: Flight
   readonly #step: StepSpec | null
   #event: ScriptInfo['eventName'] = 'prerequest'
   #stopsOnException = false
@@ -65,12 +68,12 @@ export class StepRun implements ScriptContext, CallWatcher {
   constructor(
     surroundings: RunSurroundings,
     user: CodeUser,
-    iteration: Iteration,
+    flight: Flight,
     step: { spec: StepSpec | null; habits: Habits; request: StepRequest | null },
   ) {
     this.#surroundings = surroundings
     this.user = user
-    this.#iteration = iteration
+    this.#flight = flight
     this.#step = step.spec
     this.habits = step.habits
     this.stepRequest = step.request
@@ -87,7 +90,7 @@ export class StepRun implements ScriptContext, CallWatcher {
         if (this.#atEnd !== null) for (const callback of this.#atEnd.splice(0)) callback()
         return ended()
       }
-      const call = this.user.run(script, this.#iteration, this, () => {
+      const call = this.user.run(script, this.#flight, this, () => {
         this.user.variables.endScript()
         this.#surroundings.noteKept(this.user.variables.keptRows)
         if (event === 'prerequest' && scripts.length > 1) this.#checkOrder(script, index === scripts.length - 1)
@@ -150,7 +153,7 @@ export class StepRun implements ScriptContext, CallWatcher {
       iterationCount: this.#surroundings.iterationCount,
       requestName: this.#step?.postman?.name ?? this.#step?.name,
       requestId: this.#step?.postman?.id ?? this.#step?.name,
-      userNumber: this.#surroundings.keepsUsers ? this.#iteration.user.number : this.#iteration.n,
+      userNumber: this.#surroundings.keepsUsers ? this.#flight.user.number : this.#flight.n,
     }
   }
 
@@ -178,14 +181,14 @@ export class StepRun implements ScriptContext, CallWatcher {
   tested(name: string, error: unknown): void {
     const problem = error === null ? null : describeThrown(error, false)
     this.tests++
-    this.#surroundings.sink.tested?.(this.#iteration, name, problem)
+    this.#surroundings.sink.tested?.(this.#flight, name, problem)
     if (problem === null) return
     // The failure is shown after the name of its step.
     this.fail(name === this.stepName ? problem : msg('code.testFailed', { name: cut(name), problem }))
   }
 
   measured(type: OwnMetricType, name: unknown, value: unknown): void {
-    this.#surroundings.sink.metrics?.ofCode(this.#iteration, type, name, value)
+    this.#surroundings.sink.metrics?.ofCode(this.#flight, type, name, value)
   }
 
   send(
@@ -213,7 +216,7 @@ export class StepRun implements ScriptContext, CallWatcher {
       for (const [name, value] of this.habits.addedHeaders)
         if (findHeader(parts.headers, name.toLowerCase()) === undefined) parts.headers.push([name, value])
       const encoded = encodedRequest(this.habits.correctsFormType ? withFormType(parts) : parts, route)
-      queueMicrotask(() => call.isOver || send(this.#iteration, encoded, listener))
+      queueMicrotask(() => call.isOver || send(this.#flight, encoded, listener))
     } catch (error) {
       queueMicrotask(() => failed(describeThrown(error, false)))
     }
@@ -245,7 +248,7 @@ export class StepRun implements ScriptContext, CallWatcher {
   /** Returns the script and the line. */
   #noteThrown({ code }: ScriptCall, error: unknown): string {
     const { place, line } = this.user.surroundings.code.lineOf(error, code) ?? { place: code, line: null }
-    if (!this.hasThrown) this.#surroundings.sink.threw?.(this.#iteration, place.path, line)
+    if (!this.hasThrown) this.#surroundings.sink.threw?.(this.#flight, place.path, line)
     return line === null ? place.label : `${place.label}:${line}`
   }
 
@@ -267,7 +270,7 @@ export class StepRun implements ScriptContext, CallWatcher {
   }
 
   ran(ms: number): void {
-    this.#surroundings.sink.codeRan?.(this.#iteration, ms)
+    this.#surroundings.sink.codeRan?.(this.#flight, ms)
   }
 
   /** An exception says more than the tests that have failed before it, which are counted as checks anyway. */

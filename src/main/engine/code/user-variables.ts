@@ -5,7 +5,9 @@ import type { Text } from '../../../shared/messages/message.ts'
 import type { Habits } from '../../../shared/task/code/habits.ts'
 import { VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import type { SetupScope } from '../../../shared/task/values/setup-variables.ts'
-import type { Iteration, IterationSink } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
+import type { Iteration } from '../iteration/state/iteration.ts'
+import type { IterationSink } from '../iteration/state/iteration-sink.ts'
 import { memberOf, parsedExactly, typeOfField, type UserValues } from '../iteration/state/user-values.ts'
 import type { Column, Place, TaskVariables } from './task-variables.ts'
 import { VariableScope, type CodeVariable, type InitialVariables, type ScopeOwner } from './variable-scopes.ts'
@@ -21,8 +23,8 @@ export class UserVariables implements UserValues, ScopeOwner {
   readonly environment: VariableScope
   readonly iterationData: VariableScope
   readonly variables: VariableScope
-  /** The iteration, or the parallel request, whose code is running, and the habits of its step. */
-  iteration: Iteration
+  /** The step whose code is running, and its habits. */
+  flight: Flight
   habits: Habits
   /** The data files with `mode: auto` whose row this user keeps. */
   readonly keptRows: string[] = []
@@ -30,15 +32,16 @@ export class UserVariables implements UserValues, ScopeOwner {
   readonly #sink: Pick<IterationSink, 'variableSet' | 'variableChanged'>
   readonly #row: InitialVariables
   /** The iteration whose rows the user has. */
-  #whole: Iteration
+  #iteration: Iteration
   #onChange: (() => void) | undefined
   /** The JSON whose field was read last. */
   #parsed: { text: string; root: unknown } | null = null
 
-  constructor(task: TaskVariables, iteration: Iteration, habits: Habits, sink: IterationSink) {
+  constructor(task: TaskVariables, flight: Flight, habits: Habits, sink: IterationSink) {
     this.#task = task
     this.#sink = sink
-    this.#whole = this.iteration = iteration
+    this.flight = flight
+    this.#iteration = flight.iteration
     this.habits = habits
     this.globals = new VariableScope(this, 'globals', task.fixed.globals)
     this.collectionVariables = new VariableScope(this, 'collection', task.fixed.collection)
@@ -50,13 +53,13 @@ export class UserVariables implements UserValues, ScopeOwner {
   }
 
   /** Called when an iteration or a step begins. */
-  follow(iteration: Iteration): void {
-    this.#whole = iteration.whole ?? iteration
+  follow(flight: Flight): void {
+    this.#iteration = flight.iteration
   }
 
   /** Called before each script. */
-  enter(iteration: Iteration, habits: Habits, onChange?: () => void): void {
-    this.iteration = iteration
+  enter(flight: Flight, habits: Habits, onChange?: () => void): void {
+    this.flight = flight
     this.habits = habits
     this.#onChange = onChange
   }
@@ -76,18 +79,18 @@ export class UserVariables implements UserValues, ScopeOwner {
   changed(scope: SetupScope, name: string, value: unknown): void {
     this.#onChange?.()
     const text = textIfAny(value)
-    if (text !== null) this.#sink.variableSet?.(this.iteration, name, text)
+    if (text !== null) this.#sink.variableSet?.(this.flight, name, text)
     const lostKind = text === null && value != null ? value.constructor?.name : undefined
     const isDate = value instanceof Date && !this.habits.passesAsJson
-    this.#sink.variableChanged?.(this.iteration, { scope, name, text, isJson: isJsonValue(value), isDate, lostKind })
+    this.#sink.variableChanged?.(this.flight, { scope, name, text, isJson: isJsonValue(value), isDate, lostKind })
   }
 
   rowOf(name: string): string | undefined {
     const files = this.#task.data.get(name)?.files
     // What shared code and the login set belongs to the user.
-    if (files === undefined || !this.#task.followsRows || !this.#whole.user.isPrepared) return undefined
+    if (files === undefined || !this.#task.followsRows || !this.#iteration.user.isPrepared) return undefined
     const rowIn = (file: string): string =>
-      `${this.#task.filesOfUsers.has(file) || this.keptRows.includes(file) ? '' : this.#whole.n}+${this.#whole.roundOf(file)}`
+      `${this.#task.filesOfUsers.has(file) || this.keptRows.includes(file) ? '' : this.#iteration.n}+${this.#iteration.roundOf(file)}`
     return files.map(rowIn).join()
   }
 
@@ -151,7 +154,7 @@ export class UserVariables implements UserValues, ScopeOwner {
     const { length } = this.keptRows
     return () => {
       const files = this.keptRows.splice(length)
-      for (const file of files) this.#task.sources.data.get(file)!.keep?.(this.#whole.n, false)
+      for (const file of files) this.#task.sources.data.get(file)!.keep?.(this.#iteration.n, false)
       return files
     }
   }
@@ -159,7 +162,7 @@ export class UserVariables implements UserValues, ScopeOwner {
   keepRows(files: readonly string[]): void {
     for (const file of files) {
       if (!this.keptRows.includes(file)) this.keptRows.push(file)
-      this.#task.sources.data.get(file)!.keep?.(this.#whole.n, true)
+      this.#task.sources.data.get(file)!.keep?.(this.#iteration.n, true)
     }
   }
 
@@ -216,11 +219,11 @@ export class UserVariables implements UserValues, ScopeOwner {
   /** A row that is read before the repeated steps begin stays with its user. */
   #read({ at, undecided }: Column): CodeVariable {
     const { enter, entered } = this.#task.sources
-    const [whole, present] = [this.#whole, entered?.()]
-    if (!whole.user.isPrepared) this.keepRows(undecided)
-    enter?.(whole)
+    const [iteration, present] = [this.#iteration, entered?.()]
+    if (!iteration.user.isPrepared) this.keepRows(undecided)
+    enter?.(iteration.flight)
     try {
-      return at(whole.n)
+      return at(iteration.n)
     } finally {
       if (present != null) enter?.(present)
     }

@@ -37,6 +37,7 @@ import {
   type SkippedTurns,
 } from './flow/iteration-pauses.ts'
 import { FlowProgram } from './flow/flow-program.ts'
+import type { Flight } from './state/flight.ts'
 import type { Iteration } from './state/iteration.ts'
 import type { Stop } from './state/parallel-steps.ts'
 import { MAX_AT_ONCE } from '../../../shared/task/running/connection-scope.ts'
@@ -136,7 +137,7 @@ export interface CompiledStep {
   /** Null unless it is a login: the indexes of its other values that are secret if they look like a token. */
   login: readonly number[] | null
   /** The same for the values of `draw`, if any is secret. */
-  drawnSecrets?: ((iteration: Iteration) => string[]) | undefined
+  drawnSecrets?: ((flight: Flight) => string[]) | undefined
   /** The rate limits at which the user waits before it. */
   limits?: readonly string[] | undefined
   retries?: Retries | undefined
@@ -161,7 +162,7 @@ export interface StepSources extends Partial<
   Pick<ValueSources, 'seed' | 'data' | 'token' | 'seedNumber' | 'uuid' | 'now'>
 > {
   /** Returns the due time of the current iteration, ms since 1970. Dates in `draw` are relative to it. */
-  startedAt?: (iteration?: Iteration) => number
+  startedAt?: (flight?: Flight) => number
   enter?: IterationValues['enter']
   entered?: IterationValues['entered']
   /** For Try once: the steps with `once: refresh` follow the first login. */
@@ -293,9 +294,9 @@ function compileDrawnSecrets(spec: Workload, { data, enter }: IterationValues): 
   const rows = data.get(DRAWN)
   const places = secretDrawnValues(spec).map((name) => rows?.columns.indexOf(name) ?? -1)
   if (rows === undefined || places.length === 0) return undefined
-  return (iteration) => {
-    enter?.(iteration)
-    const row = rows.row(iteration.n)
+  return (flight) => {
+    enter?.(flight)
+    const row = rows.row(flight.n)
     return secretsOfValues(places.map((place) => row[place]))
   }
 }

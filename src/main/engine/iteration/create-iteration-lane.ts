@@ -14,8 +14,9 @@ import type { CreateLane } from '../transport/load-lane.ts'
 import { inSequence, compileSteps } from './compile-steps.ts'
 import type { CompiledSteps, StepSources } from './compile-steps.ts'
 import { IterationLane } from './iteration-lane.ts'
-import type { IterationOptions } from './iteration-lane.ts'
-import type { Iteration, IterationSink } from './state/iteration.ts'
+import type { IterationOptions } from './lane-parts.ts'
+import type { Flight } from './state/flight.ts'
+import type { IterationSink } from './state/iteration-sink.ts'
 import { StepRequests } from './step-requests.ts'
 import { stepTarget } from './targets/step-target.ts'
 import { MAX_AT_ONCE, type ConnectionScope } from '../../../shared/task/running/connection-scope.ts'
@@ -36,7 +37,7 @@ export interface PreparedSteps {
   spec: StepsWorkload
   compiled: CompiledSteps
   requests: StepRequests
-  iterations: Iteration[]
+  flights: Flight[]
   /** The rows of the iteration that was entered last. */
   data: NonNullable<StepSources['data']>
 }
@@ -64,14 +65,14 @@ export interface IterationLaneSettings {
 
 /** Throws AppError `bad-input` like {@link compileSteps}. */
 export function prepareSteps(spec: StepsWorkload, sources: StepSources): PreparedSteps {
-  const iterations: Iteration[] = []
-  const requests = new StepRequests(iterations)
+  const flights: Flight[] = []
+  const requests = new StepRequests(flights)
   const repeatsSteps = (spec.flow ?? spec.relogin) !== undefined || hasStepCode(spec)
   const present = {
     data: withRoundRows(sources.data ?? new Map(), spec.flow, (name) => requests.roundOf(name)),
-    startedAt: (iteration?: Iteration) => requests.startedAt(iteration),
+    startedAt: (flight?: Flight) => requests.startedAt(flight),
     entered: () => requests.present,
-    enter: (iteration: Iteration) => requests.enter(iteration),
+    enter: (flight: Flight) => requests.enter(flight),
     ...(repeatsSteps && { seedNumber: () => requests.seedNumber() }),
     ...((hasStepCode(spec) || spec.steps.some(({ retry }) => retry !== undefined)) && {
       uuid: (place: number) => ({ text: () => requests.generated(place, () => crypto.randomUUID()) }),
@@ -80,7 +81,7 @@ export function prepareSteps(spec: StepsWorkload, sources: StepSources): Prepare
   }
   const compiled = compileSteps(spec, { ...sources, ...present }, (place) => requests.presentValue(place))
   requests.steps = compiled.steps
-  return { spec, compiled, requests, iterations, data: present.data }
+  return { spec, compiled, requests, flights, data: present.data }
 }
 
 /**
@@ -88,7 +89,7 @@ export function prepareSteps(spec: StepsWorkload, sources: StepSources): Prepare
  * certificate.
  */
 export async function createIterationLane(
-  { spec, compiled: prepared, requests, iterations }: PreparedSteps,
+  { spec, compiled: prepared, requests, flights }: PreparedSteps,
   {
     lanes,
     options,
@@ -112,11 +113,11 @@ export async function createIterationLane(
   // A user opens only what it needs. A limit for all would make users share connections while others are leaving.
   const perUser = connectionScope === 'shared' ? Math.max(files, maxParallel(compiled, maxAtOnce)) : Infinity
   const toSteps = laneOptions(options, compiled, pausesUsers ? { perUser } : { targets })
-  if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => iterations[slot]!.user.connections
+  if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => flights[slot]!.user.connections
   if (code !== undefined) toSteps.executesCode = true
   const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
-  const holds = await holdsOf({ spec, steps: compiled.steps, iterations, sink, seed: 0, ...holding })
-  const sockets = lanes.includes('websocket') ? await socketsOf(spec, { requests, iterations, holds: holds! }) : null
+  const holds = await holdsOf({ spec, steps: compiled.steps, flights, sink, seed: 0, ...holding })
+  const sockets = lanes.includes('websocket') ? await socketsOf(spec, { requests, flights, holds: holds! }) : null
   const creators = await Promise.all(
     lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
   )
@@ -128,7 +129,7 @@ export async function createIterationLane(
   const create = laneCreator(requests, logsIn ? await loadChallengeLane() : null)
   return new IterationLane({
     compiled,
-    iterations,
+    flights,
     options,
     sink,
     pausesUsers,
@@ -231,8 +232,8 @@ function withGuard(
  */
 export function withRedirects(create: CreateLane, createGuarded: CreateLane): CreateLane {
   return (request, options, sink) => {
-    const iterations: Iteration[] = []
-    const requests = new StepRequests(iterations)
+    const flights: Flight[] = []
+    const requests = new StepRequests(flights)
     const compiled = singleStep(request, options.maxBodyBytes)
     requests.steps = compiled.steps
     const toTarget = Object.create(options, {
@@ -242,7 +243,7 @@ export function withRedirects(create: CreateLane, createGuarded: CreateLane): Cr
     const toRedirects = withGuard(toTarget, options)
     return new IterationLane({
       compiled,
-      iterations,
+      flights,
       options,
       sink: asExchanges(sink, originText(request)),
       pausesUsers: false,
@@ -290,26 +291,22 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
 
 /** The due time decides where an exchange is counted. So a wait for `--max-rate` is taken from the later times instead. */
 function asExchanges(sink: LaneSink, server: string): IterationSink {
-  const describe = (n: number, { target, message, serverTiming, answer }: Iteration['details']): void =>
+  const describe = (n: number, { target, message, serverTiming, answer }: Flight['details']): void =>
     sink.detailsOf?.(n)?.set(target, message, serverTiming, answer)
   return {
     wantsContent: ({ n }, status) => sink.wantsContent(status, n),
-    sent: ({ dueAt, sentAt: before, n, redirect, waitedMs }, sentAt, bytes) =>
-      before === 0
-        ? sink.sent(dueAt, sentAt - waitedMs, bytes, n)
+    sent: ({ iteration, n, redirect, waitedMs }, sentAt, bytes) =>
+      iteration.sentAt === 0
+        ? sink.sent(iteration.dueAt, sentAt - waitedMs, bytes, n)
         : sink.redirected?.(bytes, redirect === null ? server : originText(redirect)),
-    resent: ({ dueAt, n }, bytes, challenge) => sink.resent?.(dueAt, bytes, n, challenge),
+    resent: ({ iteration, n }, bytes, challenge) => sink.resent?.(iteration.dueAt, bytes, n, challenge),
     judge: () => null,
-    responded: (
-      { dueAt, stepSentAt, stepHeadAt, n, details, waitedMs },
-      { status, bytesReceived, head, body },
-      now,
-    ) => {
+    responded: ({ iteration, sentAt, headAt, n, details, waitedMs }, { status, bytesReceived, head, body }, now) => {
       describe(n, details)
       sink.done(
-        dueAt,
-        stepSentAt - waitedMs,
-        stepHeadAt - waitedMs,
+        iteration.dueAt,
+        sentAt - waitedMs,
+        headAt - waitedMs,
         now - waitedMs,
         status,
         bytesReceived,
@@ -318,13 +315,13 @@ function asExchanges(sink: LaneSink, server: string): IterationSink {
         n,
       )
     },
-    stepEnded: ({ dueAt, stepSentAt, failure, received, n, details, redirect, waitedMs }, now) => {
-      if (redirect !== null) sink.redirectsEnded?.(dueAt, server, originText(redirect) + redirect.path, n)
+    stepEnded: ({ iteration, sentAt, failure, received, n, details, redirect, waitedMs }, now) => {
+      if (redirect !== null) sink.redirectsEnded?.(iteration.dueAt, server, originText(redirect) + redirect.path, n)
       if (failure === null) return
       describe(n, details)
       sink.failed(
-        dueAt,
-        stepSentAt && stepSentAt - waitedMs,
+        iteration.dueAt,
+        sentAt && sentAt - waitedMs,
         now - waitedMs,
         failure.kind,
         failure.message,

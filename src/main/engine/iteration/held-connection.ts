@@ -1,7 +1,7 @@
 import type { Failure } from '../transport/common/failure.ts'
 import type { Holder, OpenConnection } from '../transport/common/holder.ts'
 import type { HoldPlan } from './hold-plans.ts'
-import type { Iteration } from './state/iteration.ts'
+import type { Flight } from './state/flight.ts'
 import type { VirtualUser } from './state/virtual-user.ts'
 
 /** Is told what happens to the held connections of a thread. */
@@ -21,10 +21,10 @@ export class HeldConnection implements Holder {
   readonly step: number
   /** A step sends on it, or waits for its reply. */
   isInUse = true
-  /** The iteration, or the parallel step, that has last waited on it. */
-  waiter: Iteration | null = null
-  /** See `Iteration`. The user may have other ones by the time of a loss. */
-  sentSecrets: Iteration['sentSecrets'] | null = null
+  /** The step that has last waited on it. */
+  waiter: Flight | null = null
+  /** See `Flight`. The user may have other ones by the time of a loss. */
+  sentSecrets: Flight['sentSecrets'] | null = null
   readonly #owner: HeldOwner
   /** Null before it is open, and afterwards. */
   #connection: OpenConnection | null = null

@@ -10,7 +10,10 @@ import type { FlowProgram } from './flow/flow-program.ts'
 import { HeldConnection, type HeldOwner } from './held-connection.ts'
 import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import { holdPlans, type HoldPlan } from './hold-plans.ts'
-import { endsIteration, Iteration, type IterationSink } from './state/iteration.ts'
+import { endsIteration, type StepFailure } from './state/step-failure.ts'
+import { Flight } from './state/flight.ts'
+import { Iteration } from './state/iteration.ts'
+import type { IterationSink } from './state/iteration-sink.ts'
 import type { VirtualUser } from './state/virtual-user.ts'
 import type { StepsWorkload } from '../../../shared/task/workload.ts'
 
@@ -30,7 +33,7 @@ export interface HeldCounter {
 export interface HoldParts {
   spec: StepsWorkload
   steps: readonly CompiledStep[]
-  iterations: readonly Iteration[]
+  flights: readonly Flight[]
   seed: number
   sink: Pick<IterationSink, 'lost' | 'heldUntil'>
   timers: Timers
@@ -79,7 +82,7 @@ export class Holds implements HeldOwner {
   readonly #open = new Set<HeldConnection>()
   readonly #watched = new Set<HeldConnection>()
   /** Oldest first. */
-  readonly #waits = new Map<Iteration, Wait>()
+  readonly #waits = new Map<Flight, Wait>()
   /** Users whom a falling load has removed, until they are free. */
   readonly #removed = new Set<VirtualUser>()
   #lane!: HoldingLane
@@ -108,45 +111,44 @@ export class Holds implements HeldOwner {
   }
 
   /** For the connection that the current step opens. */
-  holderFor({ user, step }: Iteration): HeldConnection {
+  holderFor({ user, step }: Flight): HeldConnection {
     return new HeldConnection(this, user, this.#plans[step]!.opener)
   }
 
   /** Whether the next step would only open a connection to close it at once. In a loop, that would flood the server. */
-  isTooLate({ user, step, whole }: Iteration, program: FlowProgram | undefined): boolean {
-    if (whole !== null || !(this.#isOver || this.#removed.has(user))) return false
+  isTooLate({ user, step }: Iteration, program: FlowProgram | undefined): boolean {
+    if (!this.#isOver && !this.#removed.has(user)) return false
     const steps = program?.groups[step - this.#parts.steps.length] ?? [step]
     return steps.some((one) => this.#plans[one]?.waitMs != null)
   }
 
   /** A new login replaces all that the last one has opened, and a step replaces its own stream. */
-  beforeStep({ user, step }: Iteration): void {
+  beforeStep({ user, step }: Flight): void {
     if (step === this.#firstOfLogin) this.#closeOf(user, ({ lasts }) => lasts)
     else this.#closeOf(user, ({ opener, isSocket }) => opener === step && !isSocket)
     for (const held of heldBy(user)) held.isInUse ||= held.step === step
   }
 
   /** Called after a step that lets its iteration go on. Returns whether the user waits; `then` is called afterwards. */
-  afterStep(iteration: Iteration, now: number, then: (now: number) => void): boolean {
-    const plan = this.#plans[iteration.step]
+  afterStep(flight: Flight, now: number, then: (now: number) => void): boolean {
+    const plan = this.#plans[flight.step]
     if (plan === undefined) return false
-    const held = heldBy(iteration.user).find(({ step }) => step === plan.opener)
+    const held = heldBy(flight.user).find(({ step }) => step === plan.opener)
     if (held === undefined) {
-      ;(iteration.whole ?? iteration).lacksConnection ||= plan.hasHold
+      flight.iteration.lacksConnection ||= plan.hasHold
       return false
     }
     held.isInUse = false
-    if (iteration.sentSecrets.length > 0) held.sentSecrets ??= [...iteration.sentSecrets]
+    if (flight.sentSecrets.length > 0) held.sentSecrets ??= [...flight.sentSecrets]
     if (plan.silence !== null) {
       held.watch(plan.silence, now)
       this.#watched.add(held)
     }
     if (plan.waitMs === null) return false
-    const isOver =
-      this.#isOver || this.#removed.has(iteration.user) || (iteration.whole ?? iteration).lossStops !== false
-    const waitMs = isOver ? 0 : Math.min(plan.waitMs(iteration.seedNumber), this.#parts.longestWaitMs ?? Infinity)
-    held.waiter = iteration
-    this.#wait(iteration, 'step', waitMs, (endedAt) => {
+    const isOver = this.#isOver || this.#removed.has(flight.user) || flight.iteration.lossStops !== false
+    const waitMs = isOver ? 0 : Math.min(plan.waitMs(flight.seedNumber), this.#parts.longestWaitMs ?? Infinity)
+    held.waiter = flight
+    this.#wait(flight, 'step', waitMs, (endedAt) => {
       if (plan.closesAfterWait) held.close()
       then(endedAt)
     })
@@ -163,18 +165,18 @@ export class Holds implements HeldOwner {
     const rest = (now: number): boolean => {
       this.#closeOf(user, ({ lasts }) => !lasts)
       if (untilAt <= now || iteration.failed || !this.#lingers(user, 'rest')) return false
-      this.#wait(iteration, 'rest', untilAt - now, then)
+      this.#wait(iteration.flight, 'rest', untilAt - now, then)
       return true
     }
     if (pauseMs === 0) return false
     if (thinkMs === 0 || !this.#lingers(user, 'pause')) return rest(untilAt - pauseMs)
-    this.#wait(iteration, 'pause', thinkMs, (now) => (rest(now) ? undefined : then(now)))
+    this.#wait(iteration.flight, 'pause', thinkMs, (now) => (rest(now) ? undefined : then(now)))
     return true
   }
 
   /** An iteration or one of its parallel steps is to be cancelled. Returns true if it has ended instead, in its last pause. */
-  cancel(iteration: Iteration): boolean {
-    const wait = this.#remove(iteration)
+  cancel(flight: Flight): boolean {
+    const wait = this.#remove(flight)
     if (wait === undefined || wait.kind === 'step') return false
     this.#startsNoMore = true
     wait.then(this.#parts.timers.now())
@@ -218,7 +220,7 @@ export class Holds implements HeldOwner {
   }
 
   close(): void {
-    for (const iteration of this.#waits.keys()) this.#remove(iteration)
+    for (const flight of this.#waits.keys()) this.#remove(flight)
     for (const held of this.#open) held.close()
   }
 
@@ -251,7 +253,7 @@ export class Holds implements HeldOwner {
     this.openCounts[step]!--
     const silenceMs = this.#plans[step]!.isListenedTo ? held.unusualSilenceMs(now) : null
     if (silenceMs !== null) this.#parts.counter?.silence(step, silenceMs, now)
-    const current = this.#parts.iterations[user.slot]
+    const current = this.#parts.flights[user.slot]?.iteration
     const iteration = current?.user === user && current.isActive ? current : null
     // A server may well end the connections of a user who logs out.
     if (loss === null || (iteration?.isLeaving === true && !isReported)) return
@@ -265,15 +267,18 @@ export class Holds implements HeldOwner {
     const { user, step } = held
     const { stopsIteration, failsIteration } = this.#parts.steps[step]!
     const failure = { kind, status: 0, message: msg('hold.lost', { reason: message }), hasNoResponse: true }
-    const loss = Iteration.ofLoss(user, iteration, step, failure, now)
-    loss.sentSecrets.push(...(held.sentSecrets ?? []))
+    const loss = lossOf(held, iteration, failure, now)
     // A user who has to log in again has had its failure.
     this.#parts.sink.lost?.(loss, now, iteration === null && failsIteration && !user.mustPrepare)
     if (iteration === null) return
+    this.#parts.sink.heldUntil?.(loss, now)
     if (failsIteration) iteration.failByLoss(now)
     iteration.lacksConnection = true
     iteration.lossStops ||= endsIteration(failure, stopsIteration)
-    for (const waiting of new Set([iteration, ...[held, ...heldBy(user)].flatMap(({ waiter }) => waiter ?? [])])) {
+    for (const waiting of new Set([
+      iteration.flight,
+      ...[held, ...heldBy(user)].flatMap(({ waiter }) => waiter ?? []),
+    ])) {
       const wait = waiting.user === user ? this.#waits.get(waiting) : undefined
       const isNeeded = wait?.kind !== 'step' || this.#plans[waiting.step]!.opener !== step
       if (wait !== undefined && (iteration.lossStops !== false || !isNeeded)) this.#endSoon(waiting, wait)
@@ -322,33 +327,33 @@ export class Holds implements HeldOwner {
     this.#endWaits(({ user }) => this.#removed.has(user), now)
   }
 
-  #wait(iteration: Iteration, kind: Wait['kind'], ms: number, then: Wait['then']): void {
+  #wait(flight: Flight, kind: Wait['kind'], ms: number, then: Wait['then']): void {
     const { timers } = this.#parts
-    const timer = ms === Infinity ? null : timers.set(() => this.#end(iteration, timers.now()), ms)
-    this.#waits.set(iteration, { kind, timer, then })
+    const timer = ms === Infinity ? null : timers.set(() => this.#end(flight, timers.now()), ms)
+    this.#waits.set(flight, { kind, timer, then })
     if (kind === 'step') this.#waitingSteps++
   }
 
   /** Not at once, because the lane that has reported the loss may be in the middle of its work. */
-  #endSoon(iteration: Iteration, { kind, then }: Wait): void {
-    this.#remove(iteration)
-    this.#wait(iteration, kind, 0, then)
+  #endSoon(flight: Flight, { kind, then }: Wait): void {
+    this.#remove(flight)
+    this.#wait(flight, kind, 0, then)
   }
 
-  #endWaits(mustEnd: (iteration: Iteration, wait: Wait) => boolean, now: number): void {
-    for (const [iteration, wait] of [...this.#waits]) if (mustEnd(iteration, wait)) this.#end(iteration, now)
+  #endWaits(mustEnd: (flight: Flight, wait: Wait) => boolean, now: number): void {
+    for (const [flight, wait] of [...this.#waits]) if (mustEnd(flight, wait)) this.#end(flight, now)
   }
 
-  #end(iteration: Iteration, now: number): void {
-    const wait = this.#remove(iteration)
-    if (wait !== undefined) this.#parts.sink.heldUntil?.(iteration, now)
+  #end(flight: Flight, now: number): void {
+    const wait = this.#remove(flight)
+    if (wait !== undefined) this.#parts.sink.heldUntil?.(flight, now)
     wait?.then(now)
   }
 
-  #remove(iteration: Iteration): Wait | undefined {
-    const wait = this.#waits.get(iteration)
+  #remove(flight: Flight): Wait | undefined {
+    const wait = this.#waits.get(flight)
     if (wait === undefined) return undefined
-    this.#waits.delete(iteration)
+    this.#waits.delete(flight)
     if (wait.timer !== null) this.#parts.timers.clear(wait.timer)
     if (wait.kind === 'step') this.#waitingSteps--
     return wait
@@ -357,6 +362,18 @@ export class Holds implements HeldOwner {
   #closeOf(user: VirtualUser, isMeant: (plan: HoldPlan) => boolean): void {
     for (const held of user.held) if (isMeant(this.#plans[held.step]!)) held.close()
   }
+}
+
+/** Stands for the step that has opened a lost connection, while the iteration of its user may be at another one. */
+function lossOf(held: HeldConnection, iteration: Iteration | null, failure: StepFailure, now: number): Flight {
+  const { user, step, sentSecrets } = held
+  const loss = new Flight(-1)
+  loss.join(iteration ?? Object.assign(new Iteration(loss), { user, n: user.lastIteration, dueAt: now }))
+  loss.step = step
+  loss.begin(now)
+  loss.failure = failure
+  loss.sentSecrets.push(...(sentSecrets ?? []))
+  return loss
 }
 
 function heldBy({ held }: VirtualUser): readonly HeldConnection[] {

@@ -1,12 +1,15 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { Message } from '../../../shared/messages/message.ts'
 import type { Exchange } from '../measure/checks.ts'
+import type { ContentDecoder } from '../measure/content-decoder.ts'
 import { originKey, wireOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
-import type { Lane } from '../transport/common/lane.ts'
 import { headerValues, statusText } from '../transport/common/response-head.ts'
-import type { EmbeddedFiles } from './compile-steps.ts'
-import type { Iteration, IterationSink, StepFailure } from './state/iteration.ts'
+import type { CompiledSteps, EmbeddedFiles } from './compile-steps.ts'
+import type { Flights } from './flights.ts'
+import type { Flight, FlightOwner } from './state/flight.ts'
+import type { IterationSink } from './state/iteration-sink.ts'
+import type { StepFailure } from './state/step-failure.ts'
 import { loadDecoding } from '../../content/html-entities.ts'
 import { filesOfPage, filesOfStyle, type PageFile } from './pages/page-files.ts'
 import { PageLoad, type FileRequest } from './pages/page-load.ts'
@@ -16,24 +19,20 @@ const MAX_DEPTH = 5
 const REFUSED = new Set(['failure.hostForbidden', 'failure.redirectForbidden'])
 
 export interface PageLoaderParts {
+  compiled: CompiledSteps
   sink: IterationSink
-  /** What a step loads with its page. */
-  embeddedIn: (step: number) => EmbeddedFiles | null
-  /** The request that led to the last response of an iteration. */
-  sentBy: (iteration: Iteration) => CompiledRequest
-  laneTo: (request: CompiledRequest) => Lane
-  newRequest: () => Iteration
-  send: (lane: Lane, file: Iteration, now: number) => void
-  /** The slot of a request can be used again. */
-  release: (file: Iteration) => void
+  decoder: ContentDecoder | undefined
+  flights: Flights
   /** All files of the page are loaded. */
-  pageOver: (page: Iteration, now: number) => void
-  cancel: (page: Iteration) => void
+  pageOver: (page: Flight, now: number) => void
 }
 
 /** Requests the files of pages, several at the same time like a browser. A step ends when its page is complete. */
-export class PageLoader {
+export class PageLoader implements FlightOwner {
+  readonly kind = 'file'
   readonly #parts: PageLoaderParts
+  /** By slot: the file that a flight loads, and its page. */
+  readonly #loading = new Map<number, { file: FileRequest; page: Flight }>()
   /** Hosts that this machine may not send load to. */
   readonly #refused = new Set<string>()
 
@@ -43,11 +42,11 @@ export class PageLoader {
   }
 
   /** Finds the files of a page. Returns null if there are none. */
-  filesOf(page: Iteration, exchange: Exchange): PageLoad | null {
-    const embedded = this.#parts.embeddedIn(page.step)
+  filesOf(page: Flight, exchange: Exchange): PageLoad | null {
+    const embedded = this.#embeddedIn(page.step)
     if (embedded === null) return null
     const load = new PageLoad()
-    const request = this.#parts.sentBy(page)
+    const request = this.#sentBy(page)
     const files = filesIn(exchange, request)
     load.add(
       files.filter(({ url }) => embedded.wants(url)),
@@ -58,20 +57,21 @@ export class PageLoader {
   }
 
   /** Sends as many requests as are allowed at the same time. @param waitedMs of the file that has just ended. */
-  loadNext(page: Iteration, now: number, waitedMs = 0): void {
-    const { embeddedIn, laneTo, newRequest, send, pageOver } = this.#parts
+  loadNext(page: Flight, now: number, waitedMs = 0): void {
+    const { flights, pageOver } = this.#parts
     const load = page.loading!
-    const { parallel } = embeddedIn(page.step)!
+    const { parallel } = this.#embeddedIn(page.step)!
     while (!load.isOver && load.open < parallel) {
       const file = load.waiting.shift()
       if (file === undefined) break
       if (this.#refused.has(file.request.host) || this.#isFresh(file, page)) continue
       load.open++
-      const request = newRequest()
-      request.join(page, page, file)
-      request.beginStep(now)
-      request.waitedMs = waitedMs
-      send(laneTo(file.request), request, now)
+      const flight = flights.take(this, page.iteration, page)
+      this.#loading.set(flight.slot, { file, page })
+      flight.begin(now)
+      flight.waitedMs = waitedMs
+      flight.redirect = file.request
+      flights.sendFile(flight, now)
     }
     if (load.isOver || load.open > 0) return
     load.isOver = true
@@ -79,55 +79,88 @@ export class PageLoader {
     pageOver(page, now)
   }
 
-  /** Handles the response for a file, and queues any further files that it refers to. */
-  responded(file: Iteration, exchange: Exchange): void {
-    const { sink, sentBy, embeddedIn } = this.#parts
-    const { status, head } = exchange
-    const { url, canLoad } = file.file!
-    const { cache } = file
-    const isGood = status >= 200 && status < 400
-    if (isGood) {
-      const files = status === 304 ? (cache?.find(url)?.files ?? []) : canLoad ? filesIn(exchange, sentBy(file)) : []
-      if (status === 304) cache?.confirm(url, head!.toString('latin1'))
-      else if (status === 200) cache?.store(url, head!.toString('latin1'), files)
-      this.#add(file.file!, files, sentBy(file), embeddedIn(file.step)!)
-    } else {
-      file.failure = { kind: 'check', status, message: statusText(status), hasNoResponse: false }
-    }
-    sink.fileResponded?.(file, status)
+  sent(flight: Flight, sentAt: number, bytes: number): void {
+    this.#parts.sink.fileSent?.(flight, sentAt, bytes)
   }
 
-  /** A file is loaded or has failed, and its connection is free. */
-  ended(file: Iteration, now: number): void {
-    const { sink, embeddedIn, release } = this.#parts
-    const { whole, failure, waitedMs } = file
-    const { load, request } = file.file!
-    const page = whole!
+  wantsBody({ slot }: Flight): boolean {
+    return this.#loading.get(slot)!.file.canLoad
+  }
+
+  follows({ step }: Flight): boolean {
+    const { follow, steps } = this.#parts.compiled
+    return follow && steps[step]!.followsRedirects
+  }
+
+  /** Handles the response for a file, and queues any further files that it refers to. */
+  responded(flight: Flight, exchange: Exchange): void {
+    this.#parts.decoder?.decode(exchange)
+    const { status, head } = exchange
+    const { file } = this.#loading.get(flight.slot)!
+    const { url, canLoad } = file
+    const { cache } = flight.user
+    const isGood = status >= 200 && status < 400
+    if (isGood) {
+      const sent = this.#sentBy(flight)
+      const files = status === 304 ? (cache?.find(url)?.files ?? []) : canLoad ? filesIn(exchange, sent) : []
+      if (status === 304) cache?.confirm(url, head!.toString('latin1'))
+      else if (status === 200) cache?.store(url, head!.toString('latin1'), files)
+      this.#add(file, files, sent, this.#embeddedIn(flight.step)!)
+    } else {
+      flight.failure = { kind: 'check', status, message: statusText(status), hasNoResponse: false }
+    }
+    this.#parts.sink.fileResponded?.(flight, status)
+  }
+
+  ended(flight: Flight, now: number): void {
+    const { sink } = this.#parts
+    const { failure, waitedMs } = flight
+    const { file, page } = this.#loading.get(flight.slot)!
+    const { load } = file
     const refused = refusedHost(failure)
     if (refused !== null) this.#refuse(refused)
     // A file on a refused host is not counted, unless a request was sent and then redirected to that host.
-    if (refused === null || file.stepSentAt > 0) sink.fileEnded?.(file, now)
+    if (refused === null || flight.sentAt > 0) sink.fileEnded?.(flight, now)
     if (!load.isOver) {
       load.open--
       load.endedAt = Math.max(load.endedAt, now - waitedMs)
-      if (failure !== null && refused === null && page.failure === null && !embeddedIn(page.step)!.ignoresFailures) {
-        const problem = msg('page.fileFailed', { file: nameOf(request), problem: failure.message })
+      if (
+        failure !== null &&
+        refused === null &&
+        page.failure === null &&
+        !this.#embeddedIn(page.step)!.ignoresFailures
+      ) {
+        const problem = msg('page.fileFailed', { file: nameOf(file.request), problem: failure.message })
         page.failure = { ...failure, message: problem, hasNoResponse: false }
         sink.pageFailed?.(page, now)
       }
     }
-    release(file)
+    this.#release(flight)
     if (!load.isOver) this.loadNext(page, now, waitedMs)
+    sink.idle(now)
   }
 
-  /** The request for a file was cancelled or dropped. Cancels the whole iteration. */
-  cancelled(file: Iteration): void {
-    const { load } = file.file!
-    const page = file.whole!
-    this.#parts.release(file)
-    if (load.isOver) return
-    load.isOver = true
-    this.#parts.cancel(page)
+  /** Cancels the whole iteration. */
+  cancelled(flight: Flight): void {
+    const { file, page } = this.#loading.get(flight.slot)!
+    this.#release(flight)
+    if (file.load.isOver) return
+    file.load.isOver = true
+    this.#parts.flights.cancel(page)
+  }
+
+  #release(flight: Flight): void {
+    this.#loading.delete(flight.slot)
+    this.#parts.flights.release(flight)
+  }
+
+  #embeddedIn(step: number): EmbeddedFiles | null {
+    return this.#parts.compiled.steps[step]!.embedded
+  }
+
+  /** The request that led to the last response of a flight. */
+  #sentBy(flight: Flight): CompiledRequest {
+    return flight.sentRequest(this.#parts.compiled.steps[flight.step]!.request)
   }
 
   #refuse(host: string): void {
@@ -152,10 +185,10 @@ export class PageLoader {
   }
 
   /** Returns true if the cached file can be used. If it needs revalidation, makes its request conditional. */
-  #isFresh(file: FileRequest, { cache, step }: Iteration): boolean {
-    const known = cache?.find(file.url)
+  #isFresh(file: FileRequest, { user, step }: Flight): boolean {
+    const known = user.cache?.find(file.url)
     if (known === undefined) return false
-    const embedded = this.#parts.embeddedIn(step)!
+    const embedded = this.#embeddedIn(step)!
     if (!embedded.revalidates && known.freshUntil > Date.now()) {
       this.#add(file, known.files, file.request, embedded)
       return true

@@ -4,6 +4,7 @@ import { parseCheck } from '../../../shared/task/expressions/check.ts'
 import { grpcStatusText, statusMeantBy } from '../../../shared/task/protocol.ts'
 import type { ReloginSpec, StepSpec } from '../../../shared/task/task.ts'
 import { Checks, type Exchange } from '../measure/checks.ts'
+import type { Flight } from './state/flight.ts'
 import type { Interruption, Iteration } from './state/iteration.ts'
 import type { UserDraws } from './state/user-draws.ts'
 
@@ -37,9 +38,9 @@ export class Relogin {
 
   /** Replaces the step that is due with a refresh or the login if the last one is too old. Returns whether it has. */
   replacesStep(iteration: Iteration, now: number): boolean {
-    const { user, whole, interruption, isLeaving } = iteration
+    const { user, interruption, isLeaving } = iteration
     const isTooOld = user.isPrepared && now - user.loggedInAt >= this.#afterMs
-    if (!isTooOld || isLeaving || whole !== null || interruption !== null) return false
+    if (!isTooOld || isLeaving || interruption !== null) return false
     interrupt(iteration)
     iteration.step = this.next(iteration)!
     return true
@@ -50,48 +51,47 @@ export class Relogin {
     return interruption?.phase === 'resumed' && interruption.refused.length === 0
   }
 
-  beforeStep(iteration: Iteration, now: number): void {
-    const { user, whole, step } = iteration
-    if (iteration.isLeaving) return
-    if (whole === null && (step === this.#logins[0] || step === this.#refreshes[0])) user.loggedInAt = now
-    this.#draws?.count(iteration, 1)
+  beforeStep(flight: Flight, now: number): void {
+    const { user, step } = flight
+    if (flight.iteration.isLeaving) return
+    if (step === this.#logins[0] || step === this.#refreshes[0]) user.loggedInAt = now
+    this.#draws?.count(flight, 1)
   }
 
-  isRefusal({ step, file, ofCode, interruption }: Iteration, status: number, grpc?: Exchange['grpc']): boolean {
-    if (file !== null || ofCode !== null || !this.#statuses[step]!.includes(statusMeantBy({ status, grpc })))
-      return false
+  isRefusal({ step, iteration }: Flight, status: number, grpc?: Exchange['grpc']): boolean {
+    if (!this.#statuses[step]!.includes(statusMeantBy({ status, grpc }))) return false
     // Only Try once refreshes a login that has not expired. It must show a refusal as a failure.
-    return interruption !== null || !this.#refreshes.includes(step)
+    return iteration.interruption !== null || !this.#refreshes.includes(step)
   }
 
   /** Plans a refresh or a new login, or fails the step if it has just had one. */
-  refused(request: Iteration, status: number, grpc?: Exchange['grpc']): void {
-    const iteration = request.whole ?? request
+  refused(flight: Flight, status: number, grpc?: Exchange['grpc']): void {
+    const { iteration } = flight
     const { phase, refused, isRefreshed } = iteration.interruption ?? interrupt(iteration)
     if (phase === 'resumed') {
       const shown = grpc == null ? status : grpcStatusText(grpc.code)
       const message = msg(isRefreshed ? 'refresh.refusedAgain' : 'relogin.refusedAgain', { status: shown })
-      request.failure = { kind: 'check', status: grpc == null ? status : 0, message, hasNoResponse: false }
+      flight.failure = { kind: 'check', status: grpc == null ? status : 0, message, hasNoResponse: false }
       // Otherwise a user whose refreshes give useless tokens would never log in again.
       iteration.user.mustPrepare ||= isRefreshed
       return
     }
-    request.isRefused = true
+    flight.isRefused = true
     if (phase === 'refresh') return void iteration.refusedRefreshes++
-    refused.push({ step: request.step, seedNumber: iteration.newSeedNumber() })
-    this.#draws?.count(request, -1)
+    refused.push({ step: flight.step, seedNumber: iteration.newSeedNumber() })
+    this.#draws?.count(flight, -1)
   }
 
   /** The next step of an interrupted iteration; undefined if the usual order applies. */
   next(iteration: Iteration): number | undefined {
-    const { interruption, user } = iteration
+    const { interruption, user, flight } = iteration
     if (interruption === null) return undefined
     if (interruption.phase === 'resumed') {
       iteration.interruption = null
       return undefined
     }
     if (interruption.phase === 'due') this.#begin(iteration, this.#refreshes.length > 0 ? 'refresh' : 'login')
-    else if (interruption.phase === 'refresh' && (iteration.isRefused || iteration.failure !== null))
+    else if (interruption.phase === 'refresh' && (flight.isRefused || flight.failure !== null))
       this.#begin(iteration, 'login')
     iteration.seedNumber = iteration.newSeedNumber()
     const isRefresh = interruption.phase === 'refresh'
@@ -109,7 +109,7 @@ export class Relogin {
     Object.assign(interruption!, { phase, done: 0 })
     // If it fails, the next iteration begins with the login.
     user.isPrepared = false
-    this.#draws?.renew(iteration)
+    this.#draws?.renew(iteration.flight)
     // A refresh token can be a cookie.
     if (phase === 'refresh') return
     iteration.relogins++

@@ -9,11 +9,11 @@ import { numberInTurn, seededRandom } from '../request/random-values.ts'
 import type { RunWaits } from '../schedule/run-time.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { headerValues } from '../transport/common/response-head.ts'
-import type { Iteration } from './state/iteration.ts'
+import type { Flight } from './state/flight.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Whether the response was a refusal, and the request is yet to be sent again. */
-export function awaitsRetry({ attempts }: Pick<Iteration, 'attempts'>): boolean {
+export function awaitsRetry({ attempts }: Pick<Flight, 'attempts'>): boolean {
   return attempts !== null && attempts.waitMs !== null
 }
 
@@ -31,10 +31,10 @@ export class Retries {
   }
 
   /** Called before the first attempt is sent. */
-  begin(iteration: Iteration): void {
-    const { mustPrepare } = iteration.user
-    iteration.generated ??= new Map()
-    iteration.attempts = { retries: 0, waitMs: null, dueAt: 0, spentMs: 0, values: new Map(), mustPrepare }
+  begin(flight: Flight): void {
+    const { mustPrepare } = flight.user
+    flight.generated ??= new Map()
+    flight.attempts = { retries: 0, waitMs: null, dueAt: 0, spentMs: 0, values: new Map(), mustPrepare }
   }
 
   /** Whether the head of a response with this status may be needed. A refused gRPC call has the status 200. */
@@ -46,9 +46,9 @@ export class Retries {
    * Returns false if the response is the last one, which is checked as usual. Otherwise it plans the next attempt, or fails
    * the step if the server asks for too long a wait.
    */
-  refuses(iteration: Iteration, exchange: Exchange): boolean {
+  refuses(flight: Flight, exchange: Exchange): boolean {
     const { status: ofHttp, head } = exchange
-    const attempts = iteration.attempts!
+    const attempts = flight.attempts!
     const status = statusMeantBy(exchange)
     if (attempts.retries >= this.#rule.times || !this.#rule.statuses.includes(status)) {
       attempts.values = null
@@ -57,22 +57,22 @@ export class Retries {
     const askedMs = head === null ? null : retryAfterMs(head.toString('latin1'), Date.now())
     if (askedMs !== null && askedMs > MAX_RETRY_WAIT_MS) {
       const message = msg('retry.tooLong', { status, most: formatDuration(MAX_RETRY_WAIT_MS) })
-      iteration.failure = { kind: 'check', status: ofHttp, message, hasNoResponse: false }
+      flight.failure = { kind: 'check', status: ofHttp, message, hasNoResponse: false }
       return true
     }
     // Steps of a sequence have the same seed number, but each has its own seed.
-    const random = seededRandom(this.#seed, numberInTurn(iteration.seedNumber, attempts.retries + 1))
+    const random = seededRandom(this.#seed, numberInTurn(flight.seedNumber, attempts.retries + 1))
     attempts.waitMs = askedMs ?? backoffMs(this.#rule, attempts.retries, random)
     return true
   }
 }
 
 /** Called when a refused attempt has ended. Returns when the next one is due. */
-export function planRetry(iteration: Iteration, now: number): number {
-  const attempts = iteration.attempts!
-  attempts.spentMs += now - iteration.stepDueAt
+export function planRetry(flight: Flight, now: number): number {
+  const attempts = flight.attempts!
+  attempts.spentMs += now - flight.dueAt
   // A refused WebSocket asks for a new login, which would open it again. The retry does that.
-  if (iteration.request?.message != null) iteration.user.mustPrepare = attempts.mustPrepare
+  if (flight.request?.message != null) flight.user.mustPrepare = attempts.mustPrepare
   return (attempts.dueAt = now + attempts.waitMs!)
 }
 
@@ -103,10 +103,10 @@ export function withRetries(
 }
 
 /** After a redirect, it is the refused request that is sent again: the one before may have placed an order. */
-export function beginRetry(iteration: Iteration, dueAt: number): void {
-  const { attempts, own, generated, redirect, redirects, passed } = iteration
-  iteration.beginStep(dueAt)
-  Object.assign(iteration, { attempts, own, generated, redirect, redirects, passed })
+export function beginRetry(flight: Flight, dueAt: number): void {
+  const { attempts, own, generated, redirect, redirects, passed } = flight
+  flight.begin(dueAt)
+  Object.assign(flight, { attempts, own, generated, redirect, redirects, passed })
   attempts!.retries++
   attempts!.waitMs = null
 }

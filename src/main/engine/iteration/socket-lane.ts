@@ -10,7 +10,7 @@ import { UserSocket, type Exchange, type SocketOwner } from '../transport/websoc
 import type { Refusal } from '../transport/websocket/websocket-client.ts'
 import { SWITCHING } from '../transport/websocket/websocket-upgrade.ts'
 import type { Holds } from './holds.ts'
-import type { Iteration } from './state/iteration.ts'
+import type { Flight } from './state/flight.ts'
 import { frameOf, replyTest, socketPlans, type SocketKind, type SocketPlan } from './socket-plans.ts'
 import type { StepRequests } from './step-requests.ts'
 import type { VirtualUser } from './state/virtual-user.ts'
@@ -20,7 +20,7 @@ export interface SocketLaneParts {
   /** False if each iteration is a new user. */
   keepsUsers: boolean
   requests: StepRequests
-  iterations: readonly Iteration[]
+  flights: readonly Flight[]
   holds: Pick<Holds, 'holderFor'>
 }
 
@@ -101,10 +101,10 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
 
   send(dueAt: number, slot = 0): boolean {
     if (this.#isClosed) return false
-    const iteration = this.#parts.iterations[slot]!
-    const plan = this.#plans.get(iteration.step)!
-    const socket = this.#socketFor(iteration, plan)
-    const exchange = this.#exchangeOf(iteration, plan, socket, dueAt)
+    const flight = this.#parts.flights[slot]!
+    const plan = this.#plans.get(flight.step)!
+    const socket = this.#socketFor(flight, plan)
+    const exchange = this.#exchangeOf(flight, plan, socket, dueAt)
     this.#exchanges.add(exchange)
     const loss = socket.unreportedLoss
     socket.unreportedLoss = null
@@ -116,7 +116,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
 
   /** Closes the WebSockets that last for one iteration, and forgets those that are closed. */
   iterationEnded(slot: number): void {
-    const { user } = this.#parts.iterations[slot]!
+    const { user } = this.#parts.flights[slot]!
     for (const kind of this.#kinds) {
       const socket = socketOf(user, kind)
       if (socket === undefined) continue
@@ -184,23 +184,23 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
   }
 
   /** The user's WebSocket for a step. A new one is opened if there is none, or if its address has changed. */
-  #socketFor(iteration: Iteration, { step, opener, kind, opensAnew }: SocketPlan): StepSocket {
-    const known = socketOf(iteration.user, kind)
+  #socketFor(flight: Flight, { step, opener, kind, opensAnew }: SocketPlan): StepSocket {
+    const known = socketOf(flight.user, kind)
     if (known?.unreportedLoss != null && !opensAnew) return known
     const isUsable = known !== undefined && !known.isClosed && !opensAnew
     const { requests } = this.#parts
-    if (isUsable && (step !== opener || requests.fixedPathFor(iteration) === known.request.path)) return known
-    const request = requests.openingFor(iteration.slot, opener)
+    if (isUsable && (step !== opener || requests.fixedPathFor(flight) === known.request.path)) return known
+    const request = requests.openingFor(flight.slot, opener)
     if (isUsable && request.path === known.request.path) return known
     known?.close()
     const socket = new UserSocket(request, kind, this)
-    iteration.user.attach(kind, socket)
-    this.#connect(socket, iteration)
+    flight.user.attach(kind, socket)
+    this.#connect(socket, flight)
     return socket
   }
 
-  #connect(socket: StepSocket, iteration: Iteration): void {
-    const holder = this.#parts.holds.holderFor(iteration)
+  #connect(socket: StepSocket, flight: Flight): void {
+    const holder = this.#parts.holds.holderFor(flight)
     this.#opener.open().then(
       (connection) => {
         if (this.#options.maySend?.(performance.now()) === false)
@@ -214,17 +214,17 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     )
   }
 
-  #exchangeOf(iteration: Iteration, plan: SocketPlan, socket: StepSocket, dueAt: number): StepExchange {
+  #exchangeOf(flight: Flight, plan: SocketPlan, socket: StepSocket, dueAt: number): StepExchange {
     const { requests } = this.#parts
-    const { slot, n } = iteration
-    requests.enter(iteration)
+    const { slot, n } = flight
+    requests.enter(flight)
     const payload = plan.message.payload === null ? null : requests.payloadFor(slot)
     const join = this.#joinOf(socket, plan, n)
     const ackId = plan.wantsAck ? ++this.#lastAckId : undefined
     const message = { payload, sought: plan.soughtFor(n), namespace: join?.namespace, ackId }
-    iteration.request = { ...socket.request, body: payload }
+    flight.request = { ...socket.request, body: payload }
     // The query often has a token, and later steps do not send it.
-    iteration.path = plan.step === plan.opener ? socket.request.path : socket.request.path.split('?', 1)[0]!
+    flight.path = plan.step === plan.opener ? socket.request.path : socket.request.path.split('?', 1)[0]!
     return {
       slot,
       plan,
@@ -232,7 +232,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
       dueAt,
       deadline: performance.now() + this.#options.timeoutMs,
       sentAt: 0,
-      since: iteration.dueAt,
+      since: flight.iteration.dueAt,
       join,
       frame: frameOf(plan, message),
       accepts: replyTest(plan, message),
@@ -250,7 +250,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
 
   /** With a WebSocket, the server forgets what the `once: user` steps did on it, such as subscriptions. */
   #restoreLater({ plan, slot }: StepExchange): void {
-    if (plan.kind.lasts) this.#parts.iterations[slot]!.user.mustPrepare = true
+    if (plan.kind.lasts) this.#parts.flights[slot]!.user.mustPrepare = true
   }
 
   #expire(exchange: StepExchange): void {

@@ -1,7 +1,9 @@
 import type { Exchange } from '../measure/checks.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps } from './compile-steps.ts'
-import type { CodeRequest, Iteration, IterationSink } from './state/iteration.ts'
+import type { CodeRequest } from './code-requests.ts'
+import type { Flight } from './state/flight.ts'
+import type { IterationSink } from './state/iteration-sink.ts'
 import type { StepRequests } from './step-requests.ts'
 import type { FlowWaits } from './flow/flow-waits.ts'
 import type { StepsWorkload } from '../../../shared/task/workload.ts'
@@ -11,20 +13,20 @@ import type { StepsWorkload } from '../../../shared/task/workload.ts'
  * script waits, and never if the iteration is cancelled.
  */
 export interface CodeOfLane {
-  /** Whether code reads `iteration.passed`. */
+  /** Whether code reads `flight.passed`. */
   readonly readsRedirects: boolean
-  /** Called when an iteration begins. A new user first executes the shared code. */
-  begin(iteration: Iteration, then: () => void): void
-  /** Afterwards `iteration.own` is the request if code has made one, and `iteration.failure` is set if none must be sent. */
-  before(iteration: Iteration, then: (isSkipped: boolean, isPlaceholder?: boolean) => void): void
+  /** Called when an iteration begins, with its own flight. A new user first executes the shared code. */
+  begin(flight: Flight, then: () => void): void
+  /** Afterwards `flight.own` is the request if code has made one, and `flight.failure` is set if none must be sent. */
+  before(flight: Flight, then: (isSkipped: boolean, isPlaceholder?: boolean) => void): void
   /** Takes the place of `IterationSink.responded`, which is called when the scripts have ended. */
-  responded(iteration: Iteration, exchange: Exchange, now: number): void
+  responded(flight: Flight, exchange: Exchange, now: number): void
   /** Called when the exchange of the step is over. `then` gets the time at which the step has ended. */
-  after(iteration: Iteration, now: number, then: (endedAt: number) => void): void
+  after(flight: Flight, now: number, then: (endedAt: number) => void): void
   /** The step that code has chosen, −1 to end the iteration, or undefined for the usual order. */
-  next(iteration: Iteration): number | undefined
+  next(flight: Flight): number | undefined
   /** Ends the scripts of an iteration. A response that has arrived is still counted. Returns whether any had begun. */
-  cancel(iteration: Iteration): boolean
+  cancel(flight: Flight): boolean
   close(): void
 }
 
@@ -35,8 +37,8 @@ export interface LaneOfCode {
   requests: StepRequests
   sink: IterationSink
   waits: FlowWaits | undefined
-  /** Sends a request of the code of this iteration. */
-  send: (iteration: Iteration, request: CompiledRequest, answer: CodeRequest) => void
+  /** Sends a request of the code of this step. */
+  send: (flight: Flight, request: CompiledRequest, answer: CodeRequest) => void
 }
 
 export type CreateCode = (lane: LaneOfCode) => CodeOfLane

@@ -1,22 +1,18 @@
 import { headerValues } from '../transport/common/response-head.ts'
 import type { CompiledStep } from './compile-steps.ts'
-import type { Iteration } from './state/iteration.ts'
+import type { Flight } from './state/flight.ts'
 
 const SETS_COOKIES = /\nset-cookie:/i
 
 /** Stores the cookies of a response in the jar of its user. Returns false if there are none, or the user keeps none. */
-export function storeStepCookies(
-  iteration: Iteration,
-  { request, hostHeader, server }: CompiledStep,
-  head: string,
-): boolean {
+export function storeStepCookies(flight: Flight, { request, hostHeader, server }: CompiledStep, head: string): boolean {
   // Most responses set no cookies, and this test costs less than parsing the head.
-  if (iteration.jar === null || !SETS_COOKIES.test(head)) return false
-  const { secure, host } = iteration.request ?? request
-  const alias = host === ((server && iteration.own) ?? request).host ? hostHeader : undefined
-  const site = { secure, host, path: iteration.path }
+  if (flight.jar === null || !SETS_COOKIES.test(head)) return false
+  const { secure, host } = flight.request ?? request
+  const alias = host === ((server && flight.own) ?? request).host ? hostHeader : undefined
+  const site = { secure, host, path: flight.path }
   for (const field of headerValues(head, 'set-cookie'))
-    iteration.jar.set(alias === undefined ? field : withoutDomainOf(alias, host, field), site)
+    flight.jar.set(alias === undefined ? field : withoutDomainOf(alias, host, field), site)
   return true
 }
 

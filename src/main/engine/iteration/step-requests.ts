@@ -4,32 +4,31 @@ import type { RequestSource, CompiledRequest, GrpcCall, Login, Origin } from '..
 import type { CompiledStep } from './compile-steps.ts'
 import type { Cookie, CookieJar } from '../../../shared/cookies.ts'
 import type { RequestVariant } from './state/optional-parts.ts'
-import type { Iteration } from './state/iteration.ts'
+import type { Flight } from './state/flight.ts'
 import { streamPlanFor } from '../transport/streams/stream-reader.ts'
 import { storeStepCookies } from './step-cookies.ts'
 import { linkedRequest, otherServerOf } from './targets/step-links.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 
 /**
- * Builds the request for an iteration's current step, with its extracted values and cookies. The caller identifies the
- * iteration by its slot number. Only one request is built at a time, so a single field can hold the iteration from
- * which variables get their values.
+ * Builds the request of a flight, with the extracted values and cookies of its user. The caller identifies the flight by
+ * its slot. Only one request is built at a time, so a single field can hold the flight from which variables get their values.
  */
 export class StepRequests implements RequestSource {
   /** Set before the first request is built. */
   steps: readonly CompiledStep[] = []
-  readonly #iterations: readonly Iteration[]
+  readonly #flights: readonly Flight[]
   /** Converts `performance.now()` to the time of day; fixed, so that all steps of an iteration get the same time. */
   readonly #origin = Math.round(Date.now() - performance.now())
-  #present: Iteration | null = null
+  #present: Flight | null = null
   /** The places that the request being built has read, while code watches it. */
   #read: number[] | null = null
 
-  constructor(iterations: readonly Iteration[]) {
-    this.#iterations = iterations
+  constructor(flights: readonly Flight[]) {
+    this.#flights = flights
   }
 
-  /** An extracted value of the iteration whose request is being built. */
+  /** An extracted value of the flight whose request is being built. */
   presentValue(place: number): string {
     this.#read?.push(place)
     const text = this.#present?.values.get(place) ?? ''
@@ -39,17 +38,17 @@ export class StepRequests implements RequestSource {
     return sent.get(place)!
   }
 
-  get present(): Iteration | null {
+  get present(): Flight | null {
     return this.#present
   }
 
   roundOf(data: string): number {
-    return this.#present?.roundOf(data) ?? 0
+    return this.#present?.iteration.roundOf(data) ?? 0
   }
 
-  /** When an iteration was due, ms since 1970. By default the one whose request is being built. */
-  startedAt(iteration = this.#present): number {
-    return this.#origin + Math.floor(iteration?.dueAt ?? performance.now())
+  /** When the iteration of a flight was due, ms since 1970. By default of the one whose request is being built. */
+  startedAt(flight = this.#present): number {
+    return this.#origin + Math.floor(flight?.iteration.dueAt ?? performance.now())
   }
 
   /** The number that seeds the random values of the request being built. */
@@ -57,9 +56,9 @@ export class StepRequests implements RequestSource {
     return this.#present?.seedNumber ?? 0
   }
 
-  /** Lets variables take their values from this iteration, also while none of its requests is being built. */
-  enter(iteration: Iteration): void {
-    this.#present = iteration
+  /** Lets variables take their values from this flight, also while its request is not being built. */
+  enter(flight: Flight): void {
+    this.#present = flight
   }
 
   /** A time or a UUID of the request being built. It is new each time, unless code has seen the request or it is a retry. */
@@ -71,154 +70,148 @@ export class StepRequests implements RequestSource {
   }
 
   /** The request of the step for its code, or for another server. It lacks cookies and signature. */
-  builtFor(iteration: Iteration): CompiledRequest {
-    this.#present = iteration
-    iteration.generated ??= new Map()
-    const { request } = this.#stepOf(iteration)
-    const { n, step } = iteration
+  builtFor(flight: Flight): CompiledRequest {
+    this.#present = flight
+    flight.generated ??= new Map()
+    const { request } = this.#stepOf(flight)
+    const { n, step } = flight
     const filled = request.source?.unsignedFor?.(n) ?? request.source?.requestFor(n) ?? request
     const built = this.steps[step]!.server?.moved(filled, n) ?? filled
-    const server = this.linkedServer(iteration)
+    const server = this.linkedServer(flight)
     return (server === null ? null : linkedRequest(built, server)) ?? built
   }
 
   /** The other server that the link in the URL of the step names, if there is one. */
-  linkedServer(iteration: Iteration): string | null {
-    const { link, movedServers } = this.steps[iteration.step]!
-    return link === undefined ? null : otherServerOf(iteration.values.get(link), this.homeOf(iteration), movedServers)
+  linkedServer(flight: Flight): string | null {
+    const { link, movedServers } = this.steps[flight.step]!
+    return link === undefined ? null : otherServerOf(flight.values.get(link), this.homeOf(flight), movedServers)
   }
 
   /** The step's own server. Its host is `NO_SERVER` if the values of the iteration give none. */
-  homeOf(iteration: Iteration): Origin {
-    this.#present = iteration
-    const { server, request } = this.steps[iteration.step]!
-    return server?.originOf(request, iteration.n) ?? request
+  homeOf(flight: Flight): Origin {
+    this.#present = flight
+    const { server, request } = this.steps[flight.step]!
+    return server?.originOf(request, flight.n) ?? request
   }
 
   /** The headers, and null for `auth`, that the step does not send yet. */
-  leftOut(iteration: Iteration): readonly (string | null)[] {
-    return this.#stepOf(iteration).leftOut ?? []
+  leftOut(flight: Flight): readonly (string | null)[] {
+    return this.#stepOf(flight).leftOut ?? []
   }
 
   /** {@link builtFor}, and whether a value that the request uses has changed since. */
-  watched(iteration: Iteration): { request: CompiledRequest; isStale: () => boolean } {
+  watched(flight: Flight): { request: CompiledRequest; isStale: () => boolean } {
     const read: number[] = (this.#read = [])
     let request
     try {
-      request = this.builtFor(iteration)
+      request = this.builtFor(flight)
     } finally {
       this.#read = null
     }
-    const { step, n } = iteration
-    const variant = this.#stepOf(iteration)
+    const { step, n } = flight
+    const variant = this.#stepOf(flight)
     const texts = read.map((place) => this.presentValue(place))
     const isStale = (): boolean => {
       // Code may keep a request beyond its step.
-      if (iteration.step !== step || iteration.n !== n) return false
-      this.#present = iteration
-      return this.#stepOf(iteration) !== variant || read.some((place, i) => this.presentValue(place) !== texts[i])
+      if (flight.step !== step || flight.n !== n) return false
+      this.#present = flight
+      return this.#stepOf(flight) !== variant || read.some((place, i) => this.presentValue(place) !== texts[i])
     }
     return { request, isStale }
   }
 
   textFor(slot: number): string {
-    const iteration = this.#enter(slot)
-    if (iteration.file !== null || iteration.redirect !== null || iteration.own !== null)
-      return this.requestFor(slot).wire.toString('latin1')
-    const step = this.#stepOf(iteration)
+    const flight = this.#enter(slot)
+    if (flight.redirect !== null || flight.own !== null) return this.requestFor(slot).wire.toString('latin1')
+    const step = this.#stepOf(flight)
     const { request } = step
-    const text = request.source === undefined ? step.text : request.source.textFor(iteration.n)
-    iteration.text = text
+    const text = request.source === undefined ? step.text : request.source.textFor(flight.n)
+    flight.text = text
     const pathAt = request.method.length + 1
-    iteration.path = text.slice(pathAt, text.indexOf(' ', pathAt))
-    const cookies = cookiesFor(iteration, request)
+    flight.path = text.slice(pathAt, text.indexOf(' ', pathAt))
+    const cookies = cookiesFor(flight, request)
     return cookies === '' ? text : withCookies(text, request, cookies)
   }
 
   requestFor(slot: number): CompiledRequest {
-    const iteration = this.#enter(slot)
-    const { request } = this.#stepOf(iteration)
-    const other = iteration.redirect ?? iteration.own ?? iteration.file?.request
-    const own = other ?? request.source?.requestFor(iteration.n) ?? request
-    iteration.request = own
-    iteration.path = own.path
-    const cookies = cookiesFor(iteration, own)
-    const signed = other?.signer?.headersFor(own, iteration.n)
+    const flight = this.#enter(slot)
+    const { request } = this.#stepOf(flight)
+    const other = flight.redirect ?? flight.own
+    const own = other ?? request.source?.requestFor(flight.n) ?? request
+    flight.request = own
+    flight.path = own.path
+    const cookies = cookiesFor(flight, own)
+    const signed = other?.signer?.headersFor(own, flight.n)
     if (cookies === '' && signed === undefined) return own
     const headers = cookies === '' ? signed! : headersWith(signed ?? own.headers, utf8Of(cookies))
     return { ...own, headers, wire: wireOf(own.method, own.path, headers, own.body) }
   }
 
   loginFor(slot: number): Login | undefined {
-    const iteration = this.#enter(slot)
-    const { redirect, own, file, n } = iteration
-    const { request } = this.#stepOf(iteration)
+    const flight = this.#enter(slot)
+    const { redirect, own, n } = flight
+    const { request } = this.#stepOf(flight)
     // Redirects and files have the login of the complete request, even if the step was sent without it.
-    if (own === null && this.leftOut(iteration).includes(null)) return undefined
-    return (redirect ?? own ?? file?.request ?? request).login?.(n)
+    if (own === null && this.leftOut(flight).includes(null)) return undefined
+    return (redirect ?? own ?? request).login?.(n)
   }
 
   cookiesAfter(slot: number, head: string): string | undefined {
-    const iteration = this.#iterations[slot]!
-    if (!storeStepCookies(iteration, this.steps[iteration.step]!, head)) return undefined
-    const sent = iteration.sentRequest(this.#stepOf(iteration).request)
-    const cookies = [binary(findHeader(sent.headers, 'cookie') ?? ''), cookiesFor(iteration, sent)]
+    const flight = this.#flights[slot]!
+    if (!storeStepCookies(flight, this.steps[flight.step]!, head)) return undefined
+    const sent = flight.sentRequest(this.#stepOf(flight).request)
+    const cookies = [binary(findHeader(sent.headers, 'cookie') ?? ''), cookiesFor(flight, sent)]
     return cookies.filter((one) => one !== '').join('; ')
   }
 
   get streamFor(): RequestSource['streamFor'] {
     if (this.steps.every(({ request }) => request.stream === undefined)) return undefined
     return (slot) => {
-      const iteration = this.#enter(slot)
-      const { stream } = this.#stepOf(iteration).request
-      return stream === undefined || (iteration.file ?? iteration.ofCode) !== null
-        ? undefined
-        : streamPlanFor(stream, iteration.n)
+      const flight = this.#enter(slot)
+      const { stream } = this.#stepOf(flight).request
+      return stream === undefined || flight.owner.kind !== 'step' ? undefined : streamPlanFor(stream, flight.n)
     }
   }
 
   callFor(slot: number): GrpcCall {
-    return this.steps[this.#iterations[slot]!.step]!.request.grpc!
+    return this.steps[this.#flights[slot]!.step]!.request.grpc!
   }
 
   isHead(slot: number): boolean {
-    const iteration = this.#iterations[slot]!
-    return (
-      (iteration.redirect ?? iteration.own ?? iteration.file?.request ?? this.#stepOf(iteration).request).method ===
-      'HEAD'
-    )
+    const flight = this.#flights[slot]!
+    return (flight.redirect ?? flight.own ?? this.#stepOf(flight).request).method === 'HEAD'
   }
 
   payloadFor(slot: number): Buffer {
-    const iteration = this.#enter(slot)
-    const { message, source } = this.#stepOf(iteration).request
-    return (message?.binary === false ? source?.payloadFor(iteration.n) : null) ?? message?.payload ?? Buffer.alloc(0)
+    const flight = this.#enter(slot)
+    const { message, source } = this.#stepOf(flight).request
+    return (message?.binary === false ? source?.payloadFor(flight.n) : null) ?? message?.payload ?? Buffer.alloc(0)
   }
 
   /** The path of the step's request, if it is known without building that. */
-  fixedPathFor(iteration: Iteration): string | undefined {
-    if ((iteration.redirect ?? iteration.own) !== null) return undefined
-    const { path, source } = this.#stepOf(iteration).request
+  fixedPathFor(flight: Flight): string | undefined {
+    if ((flight.redirect ?? flight.own) !== null) return undefined
+    const { path, source } = this.#stepOf(flight).request
     return source === undefined ? path : source.fixedPath
   }
 
   /** The request that opens a WebSocket. `opener` can be an earlier step, if the WebSocket has been closed since. */
   openingFor(slot: number, opener: number): CompiledRequest {
-    const iteration = this.#iterations[slot]!
-    const { step } = iteration
-    iteration.step = opener
+    const flight = this.#flights[slot]!
+    const { step } = flight
+    flight.step = opener
     const { source: _, ...request } = this.requestFor(slot)
-    iteration.step = step
+    flight.step = step
     return request
   }
 
-  #enter(slot: number): Iteration {
-    const iteration = this.#iterations[slot]!
-    this.#present = iteration
-    return iteration
+  #enter(slot: number): Flight {
+    const flight = this.#flights[slot]!
+    this.#present = flight
+    return flight
   }
 
-  #stepOf({ step, values }: Iteration): RequestVariant {
+  #stepOf({ step, values }: Flight): RequestVariant {
     const compiled = this.steps[step]!
     return compiled.variantFor?.(values) ?? compiled
   }

@@ -1,5 +1,5 @@
 import { withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
-import type { IterationOptions } from '../iteration/iteration-lane.ts'
+import type { IterationOptions } from '../iteration/lane-parts.ts'
 import { loggedSteps } from '../iteration/recorders/logged-steps.ts'
 import { loggedLane } from '../measure/log/logged-lane.ts'
 import { RequestLog, type LogTarget } from '../measure/log/request-log.ts'
@@ -9,7 +9,7 @@ import type { ValueSources } from '../request/variables.ts'
 import { loggedScript } from '../script/logged-script.ts'
 import type { ScriptWatcher } from '../script/script-recorder.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
-import type { Iteration } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
 
 /** Connects the request log of an engine thread to each kind of task. Loaded only if there is a log. */
@@ -33,8 +33,8 @@ export function openThreadLog(
     const secret = (file && withNamedSecrets(file).secret) ?? []
     return cursor.columns.flatMap((column, place) => (secret.includes(column) ? [{ name, cursor, place }] : []))
   })
-  const rowSecrets = (n: number, iteration?: Iteration): string[] =>
-    secretColumns.map(({ name, cursor, place }) => cursor.row(n, iteration?.roundOf(name))[place] ?? '')
+  const rowSecrets = (n: number, flight?: Flight): string[] =>
+    secretColumns.map(({ name, cursor, place }) => cursor.row(n, flight?.iteration.roundOf(name))[place] ?? '')
   return {
     steps: loggedSteps(log, rowSecrets),
     request(create, recorder) {

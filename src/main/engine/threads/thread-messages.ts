@@ -22,7 +22,7 @@ import type { WithLog } from '../../../shared/results/run-log.ts'
 import type { WithServers } from '../../../shared/environments/reached-servers.ts'
 import type { ListedUsers } from '../../../shared/cluster/added-users.ts'
 import type { NodeCounter } from '../schedule/node-turns.ts'
-import type { Division, Part } from '../schedule/thread-parts.ts'
+import type { DividedFeed, TakenPart } from '../schedule/feed.ts'
 import type { QueueAnswer, ThreadRequest } from '../queues/queue-messages.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
 
@@ -66,24 +66,15 @@ export interface ThreadPlan {
 }
 
 /** A thread has given up a part of its load. */
-export interface Handover extends Division {
-  /** ms of the run. */
-  fromMs: number
-  progress: UserProgress[]
+export interface Handover extends DividedFeed {
   /** See `UserIterations.counted`. */
   counted: Share
-  /** See `UsersSample`. */
-  shareFromMs: number
   /** The run is this far ahead of the monotonic clock. */
   sleptMs: number
 }
 
 /** A new thread gets what others have given up. */
-export interface TakeOver extends Pick<Handover, 'progress' | 'counted' | 'shareFromMs' | 'sleptMs'> {
-  part: Part
-  /** The others give up their arrivals at different instants. In order; the last share is that of `part`. */
-  shares: { fromMs: number; share: Share }[]
-}
+export type TakeOver = TakenPart & Pick<Handover, 'counted' | 'sleptMs'>
 
 /** Where several runs share a thread or a process, each message has the number of its run. */
 export interface OfRun {

@@ -2,12 +2,13 @@ import type { Share } from '../../../shared/cluster/cluster.ts'
 import { measure } from '../../../shared/cluster/split.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { Histogram } from '../../../shared/results/histogram.ts'
-import { rateAt, usersAt } from '../../../shared/task/load/load.ts'
-import type { LoadProfile, LoadGrowth } from '../../../shared/task/load/load.ts'
+import { usersAt } from '../../../shared/task/load/load.ts'
+import type { ClosedLoad, LoadProfile, LoadGrowth, OpenLoad } from '../../../shared/task/load/load.ts'
 import type { ThreadVitals } from '../measure/health.ts'
 import type { Recorder } from '../measure/recorder.ts'
 import { Batches, BATCH_MS, batchSize } from '../schedule/batches.ts'
-import { ClosedFeed, OpenFeed } from '../schedule/feed.ts'
+import { ClosedFeed } from '../schedule/closed-feed.ts'
+import { OpenFeed } from '../schedule/open-feed.ts'
 import type { Feed } from '../schedule/feed.ts'
 import { Pacer, SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Ticker, Timers } from '../schedule/pacer.ts'
@@ -18,11 +19,10 @@ import { ENDLESS } from './run-lease.ts'
 import type { Lease } from './run-lease.ts'
 import { ShareLimits, type Limits } from './share-limits.ts'
 import type { ListedUsers } from '../../../shared/cluster/added-users.ts'
-import { divideArrivals, divideUsers, type Part } from '../schedule/thread-parts.ts'
+import type { Part } from '../schedule/thread-parts.ts'
 import type { Handover, TakeOver, ThreadPlan, ThreadSecond } from './thread-messages.ts'
 import { RunPauses } from './run-pauses.ts'
 import { RequestTurns } from '../schedule/request-turns.ts'
-import { UserLimit } from '../schedule/user-limit.ts'
 import { StartedNumbers } from '../schedule/started-numbers.ts'
 import type { RunWaits } from '../schedule/run-time.ts'
 import { courseOf, movedTo, startOf } from '../../../shared/task/load/waiting-load.ts'
@@ -133,19 +133,9 @@ export class ThreadRun {
     this.#turns.sent = () => parts.recorder.requests
     this.#share = parts.plan.share
     this.#load = parts.plan.load
-    this.#feed = this.#feedOf(parts.plan)
-    if (this.#feed instanceof ClosedFeed) {
-      this.#feed.laneUsers = parts.users
-      this.#feed.onWaiting = (users) => parts.users?.setWaiting(users)
-      this.#feed.limits = parts.limits
-      this.#turns.onFree = () => this.#whenUserIdle()
-      this.#feed.keepUsers = (wanted) => parts.lane.keepUsers?.(wanted, this.#passAt) ?? 0
-      this.#feed.userIterations = parts.users?.iterations
-    } else if (this.#feed instanceof OpenFeed && parts.lane.numbersOnlyStarted)
-      this.#feed.numbers = new StartedNumbers()
+    this.#feed = this.#load.model === 'closed' ? this.#closedFeed(this.#load) : this.#openFeed(this.#load)
     this.#pacer = new Pacer((now) => this.#work(now), parts.ticker, this.#timers)
     this.#batches = new Batches(this.#feed, this.#timers, () => this.#mayContinueBatch())
-    parts.recorder.onIdle = this.#feed instanceof ClosedFeed ? () => this.#whenUserIdle() : (now) => this.#whenIdle(now)
     this.#housekeep()
   }
 
@@ -164,54 +154,30 @@ export class ThreadRun {
   /** Gives up a fraction of the load for a new thread: arrivals from `fromMs` on, and users who have not started. */
   handOver(fraction: number, fromMs: number): Handover | null {
     if (this.#pauses.isWaiting && !this.#ended) this.#resume(this.#timers.now())
-    const [feed, load, { users, limits }, { sleptMs }] = [this.#feed, this.#load, this.#parts, this.#pauses]
+    const [{ users, limits }, { sleptMs }] = [this.#parts, this.#pauses]
     const nowMs = this.#timers.now() - this.#startedAt
-    if (this.#ended || feed.ended(nowMs) || this.#pendingLimits.length > 0) return null
+    if (this.#ended || this.#feed.ended(nowMs) || this.#pendingLimits.length > 0) return null
     const own = { share: this.#share, listed: this.#listed }
     const counted = users?.iterations?.counted ?? []
-    if (!(feed instanceof ClosedFeed) || load.model === 'open') {
-      const division = divideArrivals(
-        own,
-        fraction,
-        [...(users?.own ?? [])].map(({ number }) => number),
-      )
-      // A batch may have started arrivals early.
-      const changeMs = Math.max(fromMs + sleptMs, nowMs + 2 * BATCH_MS)
-      if (changeMs >= feed.endMs) return null
-      feed.setShare(division.kept.share, changeMs)
-      this.#setPart(division.kept)
-      // Until then, the thread needs its whole limits.
-      this.#pendingLimits.push({
-        fromMs: changeMs,
-        limits: { maxConnections: limits.maxConnections, maxInFlight: limits.maxInFlight },
-      })
-      return { ...division, fromMs: changeMs, progress: [], counted, shareFromMs: 0, sleptMs }
+    const divided = this.#feed.divide({ own, fraction, fromMs: fromMs + sleptMs, users }, nowMs)
+    if (divided === null) return null
+    this.#setPart(divided.kept)
+    // Until then, the thread needs its whole limits.
+    if (divided.fromMs > nowMs) {
+      const { maxConnections, maxInFlight } = limits
+      this.#pendingLimits.push({ fromMs: divided.fromMs, limits: { maxConnections, maxInFlight } })
     }
-    if (load.change !== undefined && users?.iterations?.isPerUser === true) return null
-    const division = divideUsers(load, own, fraction, {
-      active: feed.activeAt(nowMs),
-      highestId: users?.highestTaken ?? 0,
-    })
-    if (division === null) return null
-    const { state } = feed
-    feed.setPart(division.kept, { ...state, progress: [] })
-    this.#setPart(division.kept)
-    return { ...division, ...state, fromMs: nowMs, counted, sleptMs }
+    return { ...divided, counted, sleptMs }
   }
 
   /** Like {@link begin}, for a thread that is added to a run. */
   takeOver(at: number, taken: TakeOver, limits: Limits): void {
-    const [feed, { fromMs }] = [this.#feed, taken.shares[0]!]
-    if (feed instanceof ClosedFeed) feed.setPart(taken.part, taken)
-    else {
-      for (const [i, one] of taken.shares.entries()) feed.setShare(one.share, i === 0 ? 0 : one.fromMs)
-      feed.skip(fromMs)
-    }
+    this.#feed.takeOver(taken)
     this.#setPart(taken.part)
     this.#parts.users?.iterations?.noteShare(taken.counted, false)
     this.#limits.change(limits)
     this.#pauses.sleptMs = taken.sleptMs
-    this.#start(at - taken.sleptMs, fromMs)
+    this.#start(at - taken.sleptMs, taken.shares[0]!.fromMs)
   }
 
   /** For the most recent share. */
@@ -230,12 +196,7 @@ export class ThreadRun {
   #start(at: number, fromMs: number): void {
     const { counter } = this.#parts.plan
     // In a cluster, other nodes may send the arrivals of a thread that was suspended, with the numbers of these.
-    if (
-      this.#feed instanceof OpenFeed &&
-      counter !== undefined &&
-      !this.#lease.isLimited &&
-      measure(counter.share) === 1
-    )
+    if (counter !== undefined && !this.#lease.isLimited && measure(counter.share) === 1)
       this.#feed.numbers?.countTogether(counter.memory)
     this.#startedAt = at
     this.#pauses.ignoreSleep()
@@ -252,8 +213,7 @@ export class ThreadRun {
   setProfile(profile: LoadProfile, limits?: Limits, growth?: LoadGrowth): void {
     if (limits !== undefined) this.setLimits(limits)
     const isOnlyMoved = this.#moveTo(profile.waitMs) && isSame(courseOf(this.#load), profile)
-    if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
-    if (this.#feed instanceof ClosedFeed) this.#load = this.#feed.setUsers(profile)
+    this.#load = this.#feed.setProfile(profile) ?? this.#load
     if (!isOnlyMoved) this.#parts.users?.setLoad({ ...this.#load, ...growth })
     // Its first user may come to a rate limit before the next housekeeping.
     if (this.#startedAt !== Infinity && !this.#ended) this.#tellTime(this.#timers.now())
@@ -276,17 +236,14 @@ export class ThreadRun {
     const pending = { fromMs, limits, part: { share, listed } }
     this.#pendingLimits = [...this.#pendingLimits.filter((earlier) => earlier.fromMs < fromMs), pending]
     this.#feed.setShare(share, fromMs, progress, listed)
-    if (this.#feed instanceof OpenFeed) this.#feed.numbers?.countAloneFrom(fromMs)
+    this.#feed.numbers?.countAloneFrom(fromMs)
     this.#replan()
   }
 
   /** See EngineRun.limitUsers. @param turns null if the rate is 0, undefined without a limit. */
   limitUsers(turns: SharedArrayBuffer | null | undefined): void {
-    const feed = this.#feed
     this.#turns.share(turns)
-    if (!(feed instanceof ClosedFeed)) return
-    feed.userLimit = turns === undefined ? undefined : (feed.userLimit ?? new UserLimit(this.#turns))
-    if (turns === undefined) feed.onWaiting(0)
+    this.#feed.limitUsers?.(turns === undefined ? undefined : this.#turns)
     if (this.#skipped > 0) this.#replan()
   }
 
@@ -307,24 +264,38 @@ export class ThreadRun {
     this.#housekeep()
   }
 
-  #feedOf({ load, share, seed, counter }: ThreadRunParts['plan']): Feed {
-    const start = (dueMs: number, n: number): boolean => this.#startIteration(dueMs, n)
-    if (load.model === 'closed')
-      return new ClosedFeed(
-        load,
-        share,
-        () => this.#parts.recorder.outstanding + (this.#parts.lane.pausing ?? 0),
-        start,
-        this.#parts.lastRow,
-        counter,
-      )
-    return new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start, {
+  #closedFeed(load: ClosedLoad): Feed {
+    const { plan, recorder, lane, users, limits, lastRow } = this.#parts
+    const feed = new ClosedFeed(
+      load,
+      plan.share,
+      () => recorder.outstanding + (lane.pausing ?? 0),
+      (dueMs, n) => this.#startIteration(dueMs, n),
+      lastRow,
+      plan.counter,
+    )
+    feed.laneUsers = users
+    feed.userIterations = users?.iterations
+    feed.limits = limits
+    feed.onWaiting = (waiting) => users?.setWaiting(waiting)
+    feed.keepUsers = (wanted) => lane.keepUsers?.(wanted, this.#passAt) ?? 0
+    recorder.onIdle = this.#turns.onFree = () => this.#whenUserIdle()
+    return feed
+  }
+
+  #openFeed({ profile, arrivals }: OpenLoad): Feed {
+    const { plan, recorder, lane } = this.#parts
+    const schedule = new Schedule({ profile, arrivals, share: plan.share, seed: plan.seed })
+    const feed = new OpenFeed(schedule, (dueMs, n) => this.#startIteration(dueMs, n), {
       warmupMs: () => this.#load.warmupMs,
       dropped: (count, fromMs, toMs) => {
         this.#isOverloaded = true
-        this.#parts.recorder.plannedAndDropped(count, this.#startedAt + fromMs, this.#startedAt + toMs, this.#passAt)
+        recorder.plannedAndDropped(count, this.#startedAt + fromMs, this.#startedAt + toMs, this.#passAt)
       },
     })
+    if (lane.numbersOnlyStarted) feed.numbers = new StartedNumbers()
+    recorder.onIdle = (now) => this.#whenIdle(now)
+    return feed
   }
 
   #startIteration(dueMs: number, n: number): boolean {
@@ -356,11 +327,8 @@ export class ThreadRun {
     if (this.#endIfOver(now)) return Infinity
     const batchEndMs =
       this.#mayStartEarly(now) && this.#hasRoomFor(this.#batchSize) ? this.#startBatch(nowMs) : -Infinity
-    const { next, endMs } = this.#feed
-    const nextMs =
-      this.#feed instanceof ClosedFeed
-        ? this.#feed.nextUserMs(nowMs, nowMs + HOUSEKEEPING_MS)
-        : Math.max(next, batchEndMs)
+    const { endMs } = this.#feed
+    const nextMs = Math.max(this.#feed.wakeMs(nowMs, nowMs + HOUSEKEEPING_MS), batchEndMs)
     return this.#startedAt + Math.min(nextMs, this.#secondEndMs(), endMs > nowMs ? endMs : Infinity)
   }
 
@@ -380,8 +348,7 @@ export class ThreadRun {
   #tellTime(now: number): void {
     const { waits, recorder, lane } = this.#parts
     if (waits === undefined) return
-    const activeUsers = (at: number): number =>
-      this.#feed instanceof ClosedFeed ? this.#feed.activeAt(at - this.#startedAt) : recorder.outstanding
+    const activeUsers = (at: number): number => this.#feed.activeAt?.(at - this.#startedAt) ?? recorder.outstanding
     waits.tick(now, {
       startedAt: this.#startedAt,
       endMs: this.#feed.endMs,
@@ -400,9 +367,9 @@ export class ThreadRun {
     const feed = this.#feed
     this.#pauses.report(fromMs, untilMs)
     // In a cluster, other nodes may have sent these arrivals. Only the master knows, and counts the rest as lost.
-    if (this.#lease.isLimited || feed instanceof ClosedFeed) feed.skip(untilMs)
+    if (this.#lease.isLimited || feed.takeBefore === undefined) feed.skip(untilMs)
     for (;;) {
-      if (feed instanceof OpenFeed) {
+      if (feed.takeBefore !== undefined) {
         const toMs = Math.min(untilMs, this.#secondEndMs())
         recorder.cutOff(feed.takeBefore(Math.min(toMs, this.#load.warmupMs)), true)
         recorder.cutOff(feed.takeBefore(toMs))
@@ -520,7 +487,7 @@ export class ThreadRun {
     if (!over) this.#leavingFromMs = Infinity
     if (!over) return false
     const { lane, recorder, timeoutMs, gracefulStopMs } = this.#parts
-    if (gracefulStopMs !== undefined && this.#feed instanceof ClosedFeed) recorder.cutOff(this.#feed.takeCutOff(nowMs))
+    if (gracefulStopMs !== undefined) recorder.cutOff(this.#feed.takeCutOff?.(nowMs) ?? 0)
     const untilMs = Math.min(
       this.#stopUntilMs,
       this.#overSinceMs + timeoutMs + TIMEOUT_MARGIN_MS,
@@ -543,7 +510,7 @@ export class ThreadRun {
     this.#pacer.stop()
     this.#turns.close()
     this.#timers.clear(this.#timer)
-    if (this.#feed instanceof ClosedFeed) this.#parts.recorder.tallyFor(now).unstartedUsers = this.#feed.unstartedUsers
+    this.#parts.recorder.tallyFor(now).unstartedUsers = this.#feed.unstartedUsers ?? 0
     if (this.#parts.users?.everStopped) this.#parts.recorder.tallyFor(now).stoppedUsers = this.#parts.users.everStopped
     this.#closeSecond(now, true)
   }
@@ -552,9 +519,9 @@ export class ThreadRun {
     const { lane, recorder, emit } = this.#parts
     const vitals = this.#vitalsAt(now)
     const { inFlight, queued, connections } = lane
-    const users = this.#feed instanceof ClosedFeed ? this.#feed.sample(this.#second, now - this.#startedAt) : {}
+    const users = this.#feed.sample?.(this.#second, now - this.#startedAt)
     const idleFromMs = Math.min(now - this.#startedAt, this.#leavingFromMs)
-    const absence = last && this.#feed instanceof ClosedFeed ? this.#feed.absenceFrom(idleFromMs) : null
+    const absence = last ? this.#feed.absenceFrom?.(idleFromMs) : null
     const paused = this.#pauses.of(this.#second)
     // A thread that notices the planned end late does not make the run longer.
     const iterationsEndMs = Math.max(0, Math.ceil(Math.min(idleFromMs, Math.max(this.#idleSinceMs, this.#feed.endMs))))
@@ -584,10 +551,9 @@ export class ThreadRun {
   }
 
   #tune(nowMs: number, cpuPercent: number): void {
-    const { load } = this.#parts.plan
-    if (load.model === 'closed' || !(this.#feed instanceof OpenFeed)) return
-    const { profile } = this.#feed.schedule
-    const rate = Math.max(rateAt(profile, nowMs), rateAt(profile, nowMs + SECOND_MS)) * measure(this.#share)
+    const load = this.#load
+    if (load.model === 'closed') return
+    const rate = this.#feed.rateIn!(nowMs, nowMs + SECOND_MS) * measure(this.#share)
     const size = batchSize(rate, load.arrivals)
     this.#batchSize = this.#hasRoomFor(size) ? size : 0
     this.#pacer.tune(rate, cpuPercent, this.#batchSize > 0)
@@ -612,7 +578,7 @@ export class ThreadRun {
   #idleIntervals(now: number): number {
     const { lane, waits, gracefulStopMs = Infinity } = this.#parts
     const [feed, load, nowMs] = [this.#feed, this.#load, now - this.#startedAt]
-    const isLimited = feed instanceof ClosedFeed && feed.userLimit !== undefined
+    const isLimited = feed.userLimit !== undefined
     const usersMayMove = this.#joinedMs > 0 || this.#pendingLimits.length > 0
     if (nowMs < 0 || waits !== undefined || isLimited || usersMayMove || !this.#lease.holds(now)) return 0
     const untilMs = Math.min(

@@ -2,7 +2,10 @@ import type { TryResult } from '../../../shared/contract/contract.ts'
 import type { Check } from '../../../shared/task/expressions/check.ts'
 import type { CompiledSteps } from '../iteration/compile-steps.ts'
 import type { PreparedSteps } from '../iteration/create-iteration-lane.ts'
-import type { Iteration, IterationSink, StepFailure } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
+import type { Iteration } from '../iteration/state/iteration.ts'
+import type { IterationSink } from '../iteration/state/iteration-sink.ts'
+import type { StepFailure } from '../iteration/state/step-failure.ts'
 import { MetricValues } from '../iteration/recorders/metric-values.ts'
 import type { RecordedValue } from '../../../shared/contract/try-event.ts'
 import type { CheckFailure, Exchange } from '../measure/checks.ts'
@@ -66,7 +69,7 @@ export class StepWatcher implements IterationSink {
   readonly #compiled: CompiledSteps
   readonly #code: CodeWatcher | undefined
   readonly #decoder = new ContentDecoder(PAGE_BYTES)
-  /** By the slot of the iteration. */
+  /** By slot. */
   readonly #underway: (Underway | undefined)[] = []
   #phases = NO_PHASES
 
@@ -86,52 +89,51 @@ export class StepWatcher implements IterationSink {
     return true
   }
 
-  sent({ slot, step, request, own }: Iteration): void {
+  sent({ slot, step, request, own }: Flight): void {
     const underway = (this.#underway[slot] ??= {})
     const target = own === null || request === null ? this.#compiled.steps[step]!.request : request
     underway.sent = request?.message == null ? { ...target, ...underway.built } : request
   }
 
-  judge(iteration: Iteration, exchange: Exchange): CheckFailure | null {
-    const { slot, step, n } = iteration
+  judge(flight: Flight, exchange: Exchange): CheckFailure | null {
+    const { slot, step, n } = flight
     const { checks } = this.#compiled.steps[step]!
-    const values = valuesKnownTo(this.#compiled, iteration)
+    const values = valuesKnownTo(this.#compiled, flight)
     Object.assign((this.#underway[slot] ??= {}), { filled: checks.filled(n), values, phases: this.#phases })
     return checks.judge(exchange, new Float64Array(checks.count), new Float64Array(checks.count))
   }
 
-  responded(iteration: Iteration, exchange: Exchange, now: number): void {
+  responded(flight: Flight, exchange: Exchange, now: number): void {
     const compiled = this.#compiled
     const shown = { ...exchange, head: copyOf(exchange.head), body: copyOf(exchange.body) }
     shown.grpc &&= { ...shown.grpc }
-    if (!compiled.steps[iteration.step]!.readsBody || isRefusal(compiled, iteration, exchange))
-      this.#decoder.decode(shown)
-    this.#see(iteration, withNeededBody(shown, compiled.maxBodyBytes), now)
+    if (!compiled.steps[flight.step]!.readsBody || isRefusal(compiled, flight, exchange)) this.#decoder.decode(shown)
+    this.#see(flight, withNeededBody(shown, compiled.maxBodyBytes), now)
   }
 
-  stepEnded(iteration: Iteration, now: number): void {
-    const { step, failure, loading, stepDueAt } = iteration
-    if (failure?.hasNoResponse === true) return this.#see(iteration, null, now)
+  stepEnded(flight: Flight, now: number): void {
+    const { step, failure, loading, dueAt } = flight
+    if (failure?.hasNoResponse === true) return this.#see(flight, null, now)
     if (loading === null) return
     // The step lasts until the files of its page are loaded, and can fail because of them.
     const page = this.seen.findLast((one) => one.step === step)!
     page.failure = failure
-    page.timings.totalMs = now - stepDueAt
+    page.timings.totalMs = now - dueAt
   }
 
-  lost({ step, failure }: Iteration): void {
+  lost({ step, failure }: Flight): void {
     const opener = this.seen.findLast((one) => one.step === step)
     if (opener !== undefined) opener.failure ??= failure
   }
 
-  skipped(iteration: Iteration, isPlaceholder: boolean): void {
-    this.#code!.skip(iteration)
-    this.#see(iteration, null, iteration.stepDueAt)
+  skipped(flight: Flight, isPlaceholder: boolean): void {
+    this.#code!.skip(flight)
+    this.#see(flight, null, flight.dueAt)
     if (isPlaceholder) this.seen.at(-1)!.ofCode!.code.isPlaceholder = true
   }
 
-  flowCodeEnded(iteration: Iteration): void {
-    this.#see(iteration, null, iteration.stepDueAt)
+  flowCodeEnded(flight: Flight): void {
+    this.#see(flight, null, flight.dueAt)
     this.seen.at(-1)!.ofCode!.code.isOfFlow = true
   }
 
@@ -147,7 +149,7 @@ export class StepWatcher implements IterationSink {
     this.cancelled()
   }
 
-  heldSecrets({ values, user }: Iteration): string[] {
+  heldSecrets({ values, user }: Flight): string[] {
     const extracted = secretsOfValues(this.#compiled.steps[0]!.secrets.map((place) => values.get(place)))
     return [...extracted, ...(user.codeSecrets?.all ?? [])]
   }
@@ -158,10 +160,10 @@ export class StepWatcher implements IterationSink {
     this.#phases = withConnection(this.#phases, dnsMs, connectMs, tlsMs)
   }
 
-  #see(iteration: Iteration, exchange: Exchange | null, now: number): void {
-    const { slot, step, failure, stepSentAt, stepHeadAt, stepDueAt } = iteration
+  #see(flight: Flight, exchange: Exchange | null, now: number): void {
+    const { slot, step, failure, sentAt, headAt, dueAt } = flight
     const { sent, filled = [], values = [], phases = this.#phases, recorded } = this.#underway[slot] ?? {}
-    const extracted = isRefusal(this.#compiled, iteration, exchange) ? {} : extractedBy(this.#compiled, iteration)
+    const extracted = isRefusal(this.#compiled, flight, exchange) ? {} : extractedBy(this.#compiled, flight)
     this.seen.push({
       filled,
       values,
@@ -171,14 +173,14 @@ export class StepWatcher implements IterationSink {
       place: this.#specs[step]?.once === undefined ? this.trace?.place : undefined,
       exchange,
       failure,
-      ...targetOf(this.#compiled, iteration),
+      ...targetOf(this.#compiled, flight),
       extracted,
-      retryInMs: iteration.attempts?.waitMs ?? null,
+      retryInMs: flight.attempts?.waitMs ?? null,
       recorded,
-      ofCode: this.#code?.take(iteration, extracted),
-      cookieNames: iteration.jar?.names ?? [],
-      timings: { ...phases, firstByteMs: exchange === null ? null : stepHeadAt - stepSentAt, totalMs: now - stepDueAt },
-      sent: sent && withSentTrace(sent, iteration.details),
+      ofCode: this.#code?.take(flight, extracted),
+      cookieNames: flight.jar?.names ?? [],
+      timings: { ...phases, firstByteMs: exchange === null ? null : headAt - sentAt, totalMs: now - dueAt },
+      sent: sent && withSentTrace(sent, flight.details),
     })
     this.#underway[slot] = undefined
     this.#phases = NO_PHASES
@@ -186,9 +188,9 @@ export class StepWatcher implements IterationSink {
 }
 
 /** Whether a response leads to a new login or a retry. It is neither decoded nor checked then. */
-function isRefusal({ relogin }: CompiledSteps, iteration: Iteration, exchange: Exchange | null): boolean {
+function isRefusal({ relogin }: CompiledSteps, flight: Flight, exchange: Exchange | null): boolean {
   if (exchange === null) return false
-  return iteration.attempts?.values != null || relogin?.isRefusal(iteration, exchange.status, exchange.grpc) === true
+  return flight.attempts?.values != null || relogin?.isRefusal(flight, exchange.status, exchange.grpc) === true
 }
 
 function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs: number): Phases {
@@ -199,18 +201,18 @@ function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs:
   }
 }
 
-function targetOf(compiled: CompiledSteps, iteration: Iteration): { method: string; url: string } {
-  const { step, request, own, path, stepSentAt, n } = iteration
+function targetOf(compiled: CompiledSteps, flight: Flight): { method: string; url: string } {
+  const { step, request, own, path, sentAt, n } = flight
   if (compiled.steps[step]!.isCode) return { method: '', url: '' }
   const target = request ?? own ?? compiled.steps[step]!.request
-  if (request !== null || stepSentAt > 0) return { method: target.method, url: sentUrl(target, path || target.path) }
+  if (request !== null || sentAt > 0) return { method: target.method, url: sentUrl(target, path || target.path) }
   if (target.grpc !== undefined) return { method: target.method, url: sentUrl(target, target.path) }
   // Nothing was sent, so `path` is still that of an earlier step.
-  compiled.values?.enter?.(iteration)
+  compiled.values?.enter?.(flight)
   return { method: target.method, url: sentUrl(target, own?.path ?? target.source?.pathFor?.(n) ?? target.path) }
 }
 
-function valuesKnownTo({ names, rows }: CompiledSteps, { n, values }: Iteration): NamedValue[] {
+function valuesKnownTo({ names, rows }: CompiledSteps, { n, values }: Flight): NamedValue[] {
   const extracted = names.flatMap((name, at): NamedValue[] => {
     const text = /^[A-Za-z_][\w-]*$/.test(name) ? values.get(at) : null
     return text === null ? [] : [[`step.${name}`, text]]
@@ -218,7 +220,7 @@ function valuesKnownTo({ names, rows }: CompiledSteps, { n, values }: Iteration)
   return [...valuesOfRows(rows, n), ...extracted]
 }
 
-function extractedBy(compiled: CompiledSteps, { step, values }: Iteration): Record<string, string> {
+function extractedBy(compiled: CompiledSteps, { step, values }: Flight): Record<string, string> {
   return Object.fromEntries(
     compiled.steps[step]!.extracts.flatMap(({ extractor, place }) =>
       compiled.names.flatMap((name, at) => {

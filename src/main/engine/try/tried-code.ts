@@ -6,7 +6,8 @@ import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { DATE, REMOVED, scopedName } from '../../../shared/task/values/setup-variables.ts'
 import { secretsKeeper } from '../iteration/state/code-secrets.ts'
 import type { CodeLog } from '../code/code-user.ts'
-import type { Iteration, IterationSink, VariableChange } from '../iteration/state/iteration.ts'
+import type { Flight } from '../iteration/state/flight.ts'
+import type { IterationSink, VariableChange } from '../iteration/state/iteration-sink.ts'
 import { scrubberFor } from '../request/scrubber.ts'
 import { sentUrl } from './sent-request.ts'
 import { SharedStore } from '../shared-values/shared-store.ts'
@@ -38,7 +39,7 @@ export class CodeWatcher {
   readonly store: SharedStore
   readonly log: CodeLog
   readonly sink: Partial<IterationSink>
-  /** Of the steps that have not ended, by the slot of their iteration. */
+  /** Of the steps that have not ended, by slot. */
   readonly #open = new Map<number, CodeOfStep>()
   /** Not yet in the log of a step. One that no script has written, such as a late error, goes to the next step. */
   readonly #lines: TriedCode['log'] = []
@@ -58,34 +59,34 @@ export class CodeWatcher {
       if (this.#lines.length <= MAX_OF_STEP) this.#lines.push({ level, text: text.slice(0, MAX_LINE_CHARACTERS) })
     }
     this.sink = {
-      logged: (iteration, text, write) => {
+      logged: (flight, text, write) => {
         write(text)
-        this.#of(iteration)
+        this.#of(flight)
       },
-      threw: (iteration, path, line) => void (this.#of(iteration).code.thrownAt ??= { path, line }),
+      threw: (flight, path, line) => void (this.#of(flight).code.thrownAt ??= { path, line }),
       variableSet: secretsKeeper(spec),
-      variableChanged: (iteration, change) => this.#changed(iteration, change),
-      tested: (iteration, name, problem) => {
-        const { tests } = this.#of(iteration)
+      variableChanged: (flight, change) => this.#changed(flight, change),
+      tested: (flight, name, problem) => {
+        const { tests } = this.#of(flight)
         if (tests.length < (problem === null ? 1 : 2) * MAX_OF_STEP)
           tests.push({ expression: name, ok: problem === null, actual: problem ?? '', isTest: true })
       },
-      codeEnded: ({ whole, own, failure, stepStatus, stepDueAt }, now) => {
-        const { requests } = this.#of(whole!).code
-        const [url, status] = [sentUrl(own!, own!.path), failure === null ? stepStatus : null]
-        if (requests.length < MAX_OF_STEP) requests.push({ method: own!.method, url, status, totalMs: now - stepDueAt })
+      codeEnded: ({ own, failure, status, dueAt }, now, ofStep) => {
+        const { requests } = this.#of(ofStep).code
+        const request = { method: own!.method, url: sentUrl(own!, own!.path), status: failure === null ? status : null }
+        if (requests.length < MAX_OF_STEP) requests.push({ ...request, totalMs: now - dueAt })
       },
     }
   }
 
-  skip(iteration: Iteration): void {
-    this.#of(iteration).code.isSkipped = true
+  skip(flight: Flight): void {
+    this.#of(flight).code.isSkipped = true
   }
 
   /** Called when a step has ended. @param extracted its values, which code may have changed already. */
-  take(iteration: Iteration, extracted: Record<string, string>): CodeOfStep {
-    const taken = this.#of(iteration)
-    this.#open.delete(iteration.slot)
+  take(flight: Flight, extracted: Record<string, string>): CodeOfStep {
+    const taken = this.#of(flight)
+    this.#open.delete(flight.slot)
     for (const entry of Object.entries(extracted)) this.values.set(...entry)
     this.#printLines()
     return taken
@@ -99,12 +100,12 @@ export class CodeWatcher {
     for (const { level, text } of this.#unprinted.splice(0)) this.#print!(level, scrub(text))
   }
 
-  #of({ slot, whole }: Iteration): CodeOfStep {
+  #of({ slot, isMain, iteration }: Flight): CodeOfStep {
     // What the shared code has done counts for the first step, also if that is one of several parallel ones.
-    const ofShared = whole === null ? undefined : this.#open.get(whole.slot)
+    const ofShared = isMain ? undefined : this.#open.get(iteration.slot)
     const step: CodeOfStep = this.#open.get(slot) ??
       ofShared ?? { code: { log: [], requests: [] }, tests: [], variables: new Map() }
-    if (step === ofShared) this.#open.delete(whole!.slot)
+    if (step === ofShared) this.#open.delete(iteration.slot)
     this.#open.set(slot, step)
     const { log } = step.code
     for (const line of this.#lines.splice(0))
@@ -112,10 +113,10 @@ export class CodeWatcher {
     return step
   }
 
-  #changed(iteration: Iteration, { scope, name, text, isJson, isDate, lostKind }: VariableChange): void {
+  #changed(flight: Flight, { scope, name, text, isJson, isDate, lostKind }: VariableChange): void {
     if (lostKind !== undefined && this.#passesValues)
       this.log('warn', english(msg('code.notPassedOn', { name, kind: lostKind })))
-    const { variables } = this.#of(iteration)
+    const { variables } = this.#of(flight)
     this.values.set(
       scopedName(name, scope),
       text === null ? REMOVED : isJson ? text : (isDate ? DATE : '') + JSON.stringify(text),

@@ -9,7 +9,8 @@ import type { FlowPart } from '../../../shared/task/task.ts'
 import { decideStepLanes } from '../iteration/choose-step-lanes.ts'
 import { inSequence, type CompiledSteps } from '../iteration/compile-steps.ts'
 import { prepareSteps, createIterationLane, type IterationLaneSettings } from '../iteration/create-iteration-lane.ts'
-import type { IterationLane, IterationOptions } from '../iteration/iteration-lane.ts'
+import type { IterationLane } from '../iteration/iteration-lane.ts'
+import type { IterationOptions } from '../iteration/lane-parts.ts'
 import type { Iteration } from '../iteration/state/iteration.ts'
 import type { ValueSources } from '../request/variables.ts'
 import { loadCodeRuntime } from '../code/lane/load-runtime.ts'
@@ -100,7 +101,7 @@ export async function trySteps(
   )
   const { failed, loopFailure } = await iterate(lane, sink, count, pauseMs)
   const steps = seen.map((one) => stepResultOf(spec, one, one.sent && describeSent(one.sent, lanes.steps[one.step]!)))
-  const hasLeft = prepared.iterations.every((one) => !one.isLeaving || !one.failed)
+  const hasLeft = prepared.flights.every(({ iteration }) => !iteration.isLeaving || !iteration.failed)
   const result = {
     lane: lanes.choice,
     ...lastResponse(steps),

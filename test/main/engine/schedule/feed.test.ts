@@ -1,5 +1,6 @@
 import { describe, it, expect } from 'vitest'
-import { OpenFeed, ClosedFeed } from '../../../../src/main/engine/schedule/feed.ts'
+import { OpenFeed } from '../../../../src/main/engine/schedule/open-feed.ts'
+import { ClosedFeed } from '../../../../src/main/engine/schedule/closed-feed.ts'
 import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
 import type { ClosedLoad } from '../../../../src/shared/task/load/load.ts'
 import { constant } from '../../../support/profiles.ts'

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ClosedFeed, OpenFeed } from '../../../../src/main/engine/schedule/feed.ts'
+import { ClosedFeed } from '../../../../src/main/engine/schedule/closed-feed.ts'
+import { OpenFeed } from '../../../../src/main/engine/schedule/open-feed.ts'
 import { newNodeCounter } from '../../../../src/main/engine/schedule/node-turns.ts'
 import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
 import { StartedNumbers } from '../../../../src/main/engine/schedule/started-numbers.ts'

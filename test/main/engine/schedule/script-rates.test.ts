@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 import { subdivide } from '../../../../src/shared/cluster/split.ts'
-import { OpenFeed } from '../../../../src/main/engine/schedule/feed.ts'
+import { OpenFeed } from '../../../../src/main/engine/schedule/open-feed.ts'
 import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
 import { StartedNumbers } from '../../../../src/main/engine/schedule/started-numbers.ts'
 import { UserPool } from '../../../../src/main/engine/schedule/user-pool.ts'

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { openData } from '../../../../src/main/data/open-data.ts'
 import { prepareSteps } from '../../../../src/main/engine/iteration/create-iteration-lane.ts'
+import { Flight } from '../../../../src/main/engine/iteration/state/flight.ts'
 import { Iteration } from '../../../../src/main/engine/iteration/state/iteration.ts'
 import { VirtualUser } from '../../../../src/main/engine/iteration/state/virtual-user.ts'
 import { cursorsOf } from '../../../../src/main/engine/request/variables.ts'
@@ -37,13 +38,19 @@ describe.each([
     it('without code', async () => {
       const result = await importPlan(plan({}, users), {}, readerOf(FILES))
       const data = cursorsOf(await openData(result.spec), 1)
-      const { compiled, requests, iterations } = prepareSteps(iterationSpec(result.spec), { seed: 1, data })
+      const { compiled, requests, flights } = prepareSteps(iterationSpec(result.spec), { seed: 1, data })
       const all = [1, 2, 3].map((number) => new VirtualUser(number, compiled))
-      const [iteration, paths] = [(iterations[0] = new Iteration(0)), [] as string[]]
+      const [iteration, paths] = [new Iteration((flights[0] = new Flight(0, true))), [] as string[]]
       for (let n = 1; n <= 3 * loops; n++) {
         iteration.begin(all[(n - 1) % 3]!, n, 0)
-        for (iteration.step = compiled.first(iteration); iteration.step >= 0; iteration.step = compiled.next(iteration))
+        for (
+          iteration.step = compiled.first(iteration);
+          iteration.step >= 0;
+          iteration.step = compiled.next(iteration)
+        ) {
+          iteration.flight.moveTo(iteration)
           paths.push(requests.requestFor(0).path)
+        }
       }
       expect(seatsIn(paths)).toEqual(OWN_SEATS)
       expect(skippedOf(result)).toEqual({})

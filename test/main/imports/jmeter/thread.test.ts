@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { openData } from '../../../../src/main/data/open-data.ts'
 import { prepareSteps } from '../../../../src/main/engine/iteration/create-iteration-lane.ts'
+import { Flight } from '../../../../src/main/engine/iteration/state/flight.ts'
 import { Iteration } from '../../../../src/main/engine/iteration/state/iteration.ts'
 import { VirtualUser } from '../../../../src/main/engine/iteration/state/virtual-user.ts'
 import { cursorsOf, lastRowOf } from '../../../../src/main/engine/request/variables.ts'
@@ -38,15 +39,16 @@ async function executed(groups: string): Promise<(string | number)[]> {
   const done: (string | number)[] = []
   for (const { spec } of workloadsIn(withRunValues(requireTaskSpec({ ...task, data: files })))) {
     const data = cursorsOf(await openData(spec), 1)
-    const { compiled, requests, iterations } = prepareSteps(
+    const { compiled, requests, flights } = prepareSteps(
       { steps: [{ name: 'only', request: spec.request }], ...spec },
       { data },
     )
     const users = Array.from({ length: spec.load.connections! }, (_, i) => new VirtualUser(i + 1, compiled))
-    const iteration = (iterations[0] = new Iteration(0))
+    const iteration = new Iteration((flights[0] = new Flight(0, true)))
     for (let n = 1; n <= Math.min(totalIterations(spec.load)!, lastRowOf(spec, data)); n++) {
       iteration.begin(users[(n - 1) % users.length]!, n, 0)
       for (iteration.step = compiled.first(iteration); iteration.step >= 0; iteration.step = compiled.next(iteration)) {
+        iteration.flight.moveTo(iteration)
         done.push(iteration.pauseMs, requests.requestFor(0).path.slice(1))
         iteration.pauseMs = compiled.steps[iteration.step]!.thinkMs(n)
       }

@@ -101,7 +101,7 @@ class Bruno {
     if (visit === undefined) throw new Error('bruno.after() needs bruno.before() in its step')
     this.#visits.delete(info.requestId)
     if (response === undefined) return yield* visit.failed(new Error('The request got no response.'))
-    const { request } = this.#user.variables.iteration
+    const { request } = this.#user.variables.flight
     yield* visit.after(plan, response, () =>
       request === null ? visit.request.url : originText(request) + request.path,
     )
@@ -112,7 +112,7 @@ class Bruno {
   #chooseNext({ next, isStopped }: BrunoVisit): void {
     const { context } = this.#user.running
     // `stopExecution` ends a whole `bru run`, for which each user stands.
-    if (isStopped) this.#user.variables.iteration.user.isStopped = true
+    if (isStopped) this.#user.variables.flight.user.isStopped = true
     if (isStopped || next === null) return context.setNext(null)
     if (next === undefined) return
     const step = this.#thread.steps.find(({ postman }) => postman?.name === next)
@@ -164,6 +164,6 @@ class Bruno {
 
   #warn(text: string): void {
     const { surroundings, variables } = this.#user
-    surroundings.log(variables.iteration, 'warn', text)
+    surroundings.log(variables.flight, 'warn', text)
   }
 }

@@ -63,7 +63,7 @@ export class BrunoVisit {
       if (missingFile !== undefined) throw new Error(`there is no file ${missingFile} to upload`)
       this.request.fill(this.#variables)
       if (oauth2 !== undefined) yield* this.#authorize(oauth2)
-      withoutCookiesOf(this.#around.user.variables.iteration.jar, this.request.url, this.request.headers)
+      withoutCookiesOf(this.#around.user.variables.flight.jar, this.request.url, this.request.headers)
       return this.request.written(this.#variables)
     } catch (error) {
       this.#around.threw(error)
@@ -217,7 +217,7 @@ export class BrunoVisit {
       utils: { minifyJson: (json: unknown) => JSON.stringify(typeof json === 'string' ? JSON.parse(json) : json) },
     }
     const fill = (text: string): string => this.#variables.filled(text)
-    const cookies = (): object => brunoCookies(user.variables.iteration.jar, this.request.url, fill)
+    const cookies = (): object => brunoCookies(user.variables.flight.jar, this.request.url, fill)
     return Object.defineProperty(Object.assign(bru, this.#variables.members()), 'cookies', { get: cookies })
   }
 }

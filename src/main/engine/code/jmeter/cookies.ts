@@ -38,6 +38,6 @@ const managerObject = jmeterClass<'CookieManager', CookieJar>('CookieManager', {
 })
 
 export function cookieManagerOf({ user }: Thread): object | null {
-  const { jar } = user.variables.iteration
+  const { jar } = user.variables.flight
   return jar && managerObject(jar)
 }

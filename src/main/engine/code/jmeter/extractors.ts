@@ -104,7 +104,7 @@ function storeMatches(
   settings: Settings,
 ): void {
   const { match = 1, otherwise, inRedirects = false } = settings
-  if (inRedirects && user.variables.iteration.redirects > 0 && (match < 1 || matches.length < match))
+  if (inRedirects && user.variables.flight.redirects > 0 && (match < 1 || matches.length < match))
     context.caught(new Unsupported(`extracting ${name} from the response of a redirect`))
   if (otherwise !== undefined) vars.put(name, otherwise)
   removeMatches(vars, name)

@@ -3,7 +3,8 @@ import { english } from '../../../../shared/messages/message.ts'
 import { charsetNamed, charsetOfType } from '../../../../shared/task/request/charset.ts'
 import { Unsupported } from '../../../java/runtime/errors.ts'
 import { javaText } from '../../../java/runtime/text.ts'
-import type { Iteration, PassedResponse, StepFailure } from '../../iteration/state/iteration.ts'
+import type { Flight, PassedResponse } from '../../iteration/state/flight.ts'
+import type { StepFailure } from '../../iteration/state/step-failure.ts'
 import type { Exchange } from '../../measure/checks.ts'
 import { originText, type CompiledRequest } from '../../transport/common/compiled-request.ts'
 import { headerValues } from '../../transport/common/response-head.ts'
@@ -153,25 +154,25 @@ export class RequestSample extends Sample {
   #isGood = false
 
   /** @param checksStatus the step has its own check of the status. */
-  constructor(label: string, context: ScriptContext, iteration: Iteration, checksStatus: boolean) {
+  constructor(label: string, context: ScriptContext, flight: Flight, checksStatus: boolean) {
     super(label)
     this.#context = context
-    this.#redirected = iteration.redirects > 0 ? iteration.request : null
-    this.#passed = iteration.passed
-    this.#failure = iteration.failure
+    this.#redirected = flight.redirects > 0 ? flight.request : null
+    this.#passed = flight.passed
+    this.#failure = flight.failure
     this.#checksStatus = checksStatus
-    this.#bytes = iteration.received
+    this.#bytes = flight.received
     const { response } = context
-    this.timeMs = response?.responseTime ?? Math.round(performance.now() - iteration.stepDueAt)
+    this.timeMs = response?.responseTime ?? Math.round(performance.now() - flight.dueAt)
     this.startedAt -= this.timeMs
     if (response === undefined) {
-      this.code = `Non HTTP response code: ${EXCEPTIONS[iteration.failure!.kind] ?? 'java.net.SocketException'}`
-      this.message = `Non HTTP response message: ${english(iteration.failure!.message)}`
+      this.code = `Non HTTP response code: ${EXCEPTIONS[flight.failure!.kind] ?? 'java.net.SocketException'}`
+      this.message = `Non HTTP response message: ${english(flight.failure!.message)}`
       return
     }
     const exchange = CodeResponse.exchangeOf(response)
     this.readHead(exchange)
-    this.latencyMs = Math.round(iteration.stepHeadAt - iteration.stepDueAt)
+    this.latencyMs = Math.round(flight.headAt - flight.dueAt)
     this.#isGood = exchange.status < 400
   }
 

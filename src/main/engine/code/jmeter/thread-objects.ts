@@ -96,7 +96,7 @@ export const utilsObject = jmeterClass<'JMeterUtils', Thread>('JMeterUtils', {
 })
 
 export function writeLog({ user }: Thread, ...line: Parameters<CodeLog>): void {
-  user.surroundings.log(user.variables.iteration, ...line)
+  user.surroundings.log(user.variables.flight, ...line)
 }
 
 /** A line of the log is no reason to fail a step. */

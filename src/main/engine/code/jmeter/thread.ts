@@ -107,8 +107,8 @@ export class Thread {
   takeResponse(): void {
     const { context } = this
     if (this.#responded === context || context.info.eventName !== 'test') return
-    const { iteration } = this.user.variables
-    const sample = new RequestSample(this.samplerName, context, iteration, this.facts.checksStatus[iteration.step]!)
+    const { flight } = this.user.variables
+    const sample = new RequestSample(this.samplerName, context, flight, this.facts.checksStatus[flight.step]!)
     this.#responded = context
     this.#previous = sample
     context.atEnd(() => {
@@ -144,7 +144,7 @@ export class Thread {
 
   /** @param ofTest the method or the element that stops the test. Its failure makes a threshold stop the run. */
   stop(ofTest?: string, context: ScriptContext = this.context): void {
-    this.user.variables.iteration.user.isStopped = true
+    this.user.variables.flight.user.isStopped = true
     if (ofTest === undefined) context.setNext(null)
     else context.abort(msg('code.stopAsked', { method: ofTest }))
   }

@@ -18,7 +18,8 @@ import type { Exchange } from '../../measure/checks.ts'
 import { splitRequest } from '../../transport/common/compiled-request.ts'
 import { statusText } from '../../transport/common/response-head.ts'
 import type { CompiledSteps } from '../../iteration/compile-steps.ts'
-import type { Iteration, StepFailure } from '../../iteration/state/iteration.ts'
+import type { Flight } from '../../iteration/state/flight.ts'
+import type { StepFailure } from '../../iteration/state/step-failure.ts'
 import type { CodeOfLane, CreateCode, LaneOfCode } from '../../iteration/step-code.ts'
 import type { VirtualUser } from '../../iteration/state/virtual-user.ts'
 import { CodeResponse, copiedExchange } from '../code-response.ts'
@@ -88,14 +89,14 @@ interface CodedStep {
   before: readonly CompiledCode[]
   after: readonly CompiledCode[]
   /** Null for code of the flow. */
-  request(iteration: Iteration): StepRequest | null
+  request(flight: Flight): StepRequest | null
   /** The default check of the status is left to the time when the scripts have ended. */
   checksStatus: boolean
   habits: Habits
   readPause: CompiledSteps['steps'][number]['readPause']
 }
 
-/** Where an iteration, or one of its parallel requests, is with its code. */
+/** Where a flight is with its code. */
 interface Progress {
   run: StepRun | null
   /** Set while scripts run after a response, which is reported when they have ended. */
@@ -190,18 +191,18 @@ class CodedSteps implements CodeOfLane {
     return this.#habits.readsRedirects
   }
 
-  begin(iteration: Iteration, then: () => void): void {
-    if (!keepsUsers(this.#spec.load)) iteration.user.codeState = null
-    const user = this.#userOf(iteration)
-    const progress = this.#progressOf(iteration)
+  begin(flight: Flight, then: () => void): void {
+    if (!keepsUsers(this.#spec.load)) flight.user.codeState = null
+    const user = this.#userOf(flight)
+    const progress = this.#progressOf(flight)
     user.iterations++
-    user.variables.follow(iteration)
+    user.variables.follow(flight)
     progress.run = null
     progress.jumps = 0
     if (user.isReady) return then()
     // The tests of shared code count for the first step.
-    iteration.step = 0
-    const run = (progress.run = new StepRun(this.#surroundings, user, iteration, {
+    flight.step = 0
+    const run = (progress.run = new StepRun(this.#surroundings, user, flight, {
       spec: null,
       habits: this.#habits,
       request: null,
@@ -213,94 +214,94 @@ class CodedSteps implements CodeOfLane {
     })
   }
 
-  before(iteration: Iteration, then: (isSkipped: boolean, isPlaceholder?: boolean) => void): void {
+  before(flight: Flight, then: (isSkipped: boolean, isPlaceholder?: boolean) => void): void {
     const since = performance.now()
-    const step = this.#steps[iteration.step]!
-    const progress = this.#progressOf(iteration)
-    const user = this.#userOf(iteration)
-    const ofShared = user.isReady ? null : this.#progressOf(iteration.whole ?? iteration).run?.failure
-    user.variables.follow(iteration)
-    const run = new StepRun(this.#surroundings, user, iteration, { ...step, request: step.request(iteration) })
+    const step = this.#steps[flight.step]!
+    const progress = this.#progressOf(flight)
+    const user = this.#userOf(flight)
+    const ofShared = user.isReady ? null : this.#progressOf(flight.iteration.flight).run?.failure
+    user.variables.follow(flight)
+    const run = new StepRun(this.#surroundings, user, flight, { ...step, request: step.request(flight) })
     progress.run = run
     progress.respondedAt = null
     if (ofShared != null) run.failure = ofShared
     run.execute(ofShared == null ? step.before : [], 'prerequest', () => {
-      if (ofShared == null && !run.isSkipped && this.#checkAwaited(run, `${iteration.step} before`))
-        run.isRefused = true
-      if (run.stepRequest === null) return this.#endFlowCode(iteration, run, since, () => then(false))
-      const isSent = ofShared == null && !run.isSkipped && this.#finishRequest(iteration, run)
-      iteration.stepDueAt += performance.now() - since
+      if (ofShared == null && !run.isSkipped && this.#checkAwaited(run, `${flight.step} before`)) run.isRefused = true
+      if (run.stepRequest === null) return this.#endFlowCode(flight, run, since, () => then(false))
+      const isSent = ofShared == null && !run.isSkipped && this.#finishRequest(flight, run)
+      flight.dueAt += performance.now() - since
       if (isSent) return then(false)
-      this.#checkNext(iteration, run)
-      iteration.failure = run.failure && { ...run.failure, hasNoResponse: true, isFatal: run.isFatal }
+      this.#checkNext(flight, run)
+      flight.failure = run.failure && { ...run.failure, hasNoResponse: true, isFatal: run.isFatal }
       // Users who send nothing must not keep the thread from its other work.
       setImmediate(() => {
         if (progress.run !== run) return
-        if (run.isRefused) this.after(iteration, since, () => then(false))
+        if (run.isRefused) this.after(flight, since, () => then(false))
         else then(run.failure === null, step.habits.isPlaceholder)
       })
     })
   }
 
-  responded(iteration: Iteration, given: Exchange, now: number): void {
-    const step = this.#steps[iteration.step]!
+  responded(flight: Flight, given: Exchange, now: number): void {
+    const step = this.#steps[flight.step]!
     const { after } = step
-    const progress = this.#progressOf(iteration)
+    const progress = this.#progressOf(flight)
     const run = progress.run!
     const exchange = after.length === 0 ? given : copiedExchange(given)
     progress.responded = { exchange, at: now }
     progress.respondedAt = now
-    iteration.awaitsCode = true
+    flight.awaitsCode = true
     if (after.length > 0) {
-      const { request, text } = iteration
-      const ofStep = this.#compiled.steps[iteration.step]!.request
+      const { request, text } = flight
+      const ofStep = this.#compiled.steps[flight.step]!.request
       run.stepRequest!.responded(() => request ?? (text === '' ? ofStep : { ...ofStep, ...splitRequest(text) }))
       run.response = new CodeResponse(exchange)
       run.statusWatch = CodeResponse.watch(run.response)
     }
     run.execute(after, 'test', () => {
       // A response that has failed says more, and need not have had the value.
-      if (iteration.failure === null) this.#checkAwaited(run, `${iteration.step} after`)
-      this.#report(iteration, progress)
+      if (flight.failure === null) this.#checkAwaited(run, `${flight.step} after`)
+      this.#report(flight, progress)
       const { resume } = progress
       progress.resume = null
       resume?.()
     })
   }
 
-  after(iteration: Iteration, now: number, then: (endedAt: number) => void): void {
-    const progress = this.#progressOf(iteration)
-    const { habits, after } = this.#steps[iteration.step]!
+  after(flight: Flight, now: number, then: (endedAt: number) => void): void {
+    const progress = this.#progressOf(flight)
+    const { habits, after } = this.#steps[flight.step]!
     const { respondedAt, run } = progress
     if (respondedAt === null) {
       // The scripts may decide which request follows.
-      const isExecuted = habits.runsWithoutResponse && iteration.failure?.hasNoResponse === true
+      const isExecuted = habits.runsWithoutResponse && flight.failure?.hasNoResponse === true
       return run!.execute(isExecuted ? after : [], 'test', () => {
-        if (isExecuted && run!.isFatal) iteration.failure = { ...iteration.failure!, isFatal: true }
+        if (isExecuted && run!.isFatal) flight.failure = { ...flight.failure!, isFatal: true }
         then(now)
       })
     }
     const resume = (): void => {
-      if (iteration.loading === null) return then(respondedAt)
+      if (flight.loading === null) return then(respondedAt)
       // The step goes on with the files of its page.
       const spentMs = performance.now() - respondedAt
-      iteration.stepDueAt += spentMs
-      iteration.stepSentAt += spentMs
-      iteration.stepHeadAt += spentMs
+      flight.dueAt += spentMs
+      flight.sentAt += spentMs
+      flight.headAt += spentMs
       then(respondedAt + spentMs)
     }
     if (progress.responded === null) resume()
     else progress.resume = resume
   }
 
-  next(iteration: Iteration): number | undefined {
-    const progress = this.#progressOf(iteration)
+  next(flight: Flight): number | undefined {
+    const progress = this.#progressOf(flight)
     const next = progress.run?.next ?? null
     // Otherwise each user would keep its last request and response while it pauses, and their pools of bytes.
-    iteration.own = iteration.request = iteration.generated = null
+    flight.own = flight.request = flight.generated = null
     if (progress.run?.user.isReady === true) progress.run = null
-    if (next === null || !iteration.user.isPrepared) return undefined
+    if (next === null || !flight.user.isPrepared) return undefined
     if (next.name != null && this.#isStopped?.() === true) return -1
+    const { iteration } = flight
     iteration.seedNumber = iteration.newSeedNumber()
     if (++progress.jumps <= MAX_JUMPS) return this.#stepNamed(next.name)
     iteration.failed = true
@@ -308,13 +309,13 @@ class CodedSteps implements CodeOfLane {
     return -1
   }
 
-  cancel(iteration: Iteration): boolean {
-    const progress = this.#progress[iteration.slot]
+  cancel(flight: Flight): boolean {
+    const progress = this.#progress[flight.slot]
     if (progress?.run == null) return false
     progress.run.cancel()
     if (progress.responded !== null) {
-      this.#report(iteration, progress, true)
-      this.#surroundings.sink.stepEnded(iteration, progress.respondedAt!)
+      this.#report(flight, progress, true)
+      this.#surroundings.sink.stepEnded(flight, progress.respondedAt!)
     }
     progress.run = progress.resume = null
     return true
@@ -335,25 +336,25 @@ class CodedSteps implements CodeOfLane {
     return failure !== null
   }
 
-  #endFlowCode(iteration: Iteration, run: StepRun, since: number, then: () => void): void {
-    this.#checkNext(iteration, run)
-    iteration.failure = run.failure && { ...run.failure, isFatal: run.isFatal }
+  #endFlowCode(flight: Flight, run: StepRun, since: number, then: () => void): void {
+    this.#checkNext(flight, run)
+    flight.failure = run.failure && { ...run.failure, isFatal: run.isFatal }
     // An iteration that has tested something counts for the error rate, even without a request.
-    iteration.isUnderway ||= run.tests > 0
+    flight.iteration.isUnderway ||= run.tests > 0
     // A loop of only code must not keep the thread from its other work.
     setImmediate(() => {
-      if (this.#progressOf(iteration).run !== run) return
-      iteration.stepDueAt += performance.now() - since
+      if (this.#progressOf(flight).run !== run) return
+      flight.dueAt += performance.now() - since
       then()
     })
   }
 
   /** Returns whether the request can be sent. */
-  #finishRequest(iteration: Iteration, run: StepRun): boolean {
+  #finishRequest(flight: Flight, run: StepRun): boolean {
     if (run.isFatal || run.isRefused || (run.hasThrown && !run.habits.goesOnAfterException)) return false
     try {
-      run.user.variables.enter(iteration, run.habits)
-      iteration.own = run.stepRequest!.finish(run.user.variables.variables)
+      run.user.variables.enter(flight, run.habits)
+      flight.own = run.stepRequest!.finish(run.user.variables.variables)
       return true
     } catch (error) {
       run.fail(msg('code.requestInvalid', { problem: describeThrown(error, false) }))
@@ -361,40 +362,39 @@ class CodedSteps implements CodeOfLane {
     }
   }
 
-  #report(iteration: Iteration, progress: Progress, isCancelled = false): void {
+  #report(flight: Flight, progress: Progress, isCancelled = false): void {
     const { sink } = this.#surroundings
     const { exchange, at } = progress.responded!
     const run = progress.run!
     progress.responded = null
-    this.#checkNext(iteration, run)
-    if (run.failure !== null && !run.failure.isUntested && iteration.failure !== null)
-      iteration.failure.isUntested = false
-    iteration.failure ??= run.failure
+    this.#checkNext(flight, run)
+    if (run.failure !== null && !run.failure.isUntested && flight.failure !== null) flight.failure.isUntested = false
+    flight.failure ??= run.failure
     // A test that has refused the status need not be repeated. A cancelled script may not have reached its test yet.
     const isTested = run.statusWatch?.isNamed === true || (run.statusWatch?.isCompared === true && run.failure !== null)
     if (StatusWatch.latest === run.statusWatch) StatusWatch.latest = null
-    if (this.#steps[iteration.step]!.checksStatus && (run.checksStatus ?? !isTested) && !isCancelled) {
+    if (this.#steps[flight.step]!.checksStatus && (run.checksStatus ?? !isTested) && !isCancelled) {
       const { check, status, problem } = judgedByDefault(exchange)
-      sink.tested?.(iteration, check, problem)
-      const { goesOn: _, ...others }: Partial<StepFailure> = iteration.failure ?? { isUntested: true }
+      sink.tested?.(flight, check, problem)
+      const { goesOn: _, ...others }: Partial<StepFailure> = flight.failure ?? { isUntested: true }
       if (problem !== null)
-        iteration.failure = { ...others, kind: 'check', status, message: problem, hasNoResponse: false }
+        flight.failure = { ...others, kind: 'check', status, message: problem, hasNoResponse: false }
     }
-    if (run.isFatal) iteration.failure = { ...iteration.failure!, isFatal: true }
-    const { readPause } = this.#steps[iteration.step]!
-    sink.responded(iteration, exchange, at, iteration.checkPause(isCancelled ? undefined : readPause))
-    iteration.awaitsCode = false
-    iteration.onJudged?.()
-    iteration.onJudged = null
+    if (run.isFatal) flight.failure = { ...flight.failure!, isFatal: true }
+    const { readPause } = this.#steps[flight.step]!
+    sink.responded(flight, exchange, at, flight.checkPause(isCancelled ? undefined : readPause))
+    flight.awaitsCode = false
+    flight.onJudged?.()
+    flight.onJudged = null
   }
 
-  #checkNext(iteration: Iteration, run: StepRun): void {
+  #checkNext(flight: Flight, run: StepRun): void {
     if (run.next === null) return
     const { name } = run.next
-    const { once } = this.#steps[iteration.step]!.spec
+    const { once } = this.#steps[flight.step]!.spec
     const { flow, stepOrder } = this.#spec
     const isInSequence = flow === undefined && stepOrder !== 'weighted'
-    if (once !== undefined || iteration.whole !== null || (!isInSequence && name !== null)) {
+    if (once !== undefined || !flight.isMain || (!isInSequence && name !== null)) {
       run.next = null
       run.fail(msg('code.nextInFlow'))
     } else if (name !== null && !run.habits.endsAtUnknownNext && this.#stepNamed(name) < 0)
@@ -410,18 +410,18 @@ class CodedSteps implements CodeOfLane {
     return byId >= 0 ? byId : find((step) => step.postman?.name ?? step.name)
   }
 
-  #userOf(iteration: Iteration): CodeUser {
-    const known = codeUserOf(iteration.user)
+  #userOf(flight: Flight): CodeUser {
+    const known = codeUserOf(flight.user)
     if (known !== null) return known
     const { sink } = this.#surroundings
-    const variables = new UserVariables(this.#variables, iteration, this.#habits, sink)
+    const variables = new UserVariables(this.#variables, flight, this.#habits, sink)
     const user = new CodeUser(this.#surroundings, variables)
-    iteration.user.codeState = user
-    iteration.user.values = variables
+    flight.user.codeState = user
+    flight.user.values = variables
     return user
   }
 
-  #progressOf({ slot }: Iteration): Progress {
+  #progressOf({ slot }: Flight): Progress {
     return (this.#progress[slot] ??= { run: null, responded: null, respondedAt: null, resume: null, jumps: 0 })
   }
 }
@@ -449,15 +449,15 @@ function stepsOfFlowCode(spec: Workload, code: TaskCode, habits: Habits): CodedS
 }
 
 function sharingOf({ store = SharedStore.ofProcess(), spec, sink }: CodedStepsParts): CodeSurroundings['sharing'] {
-  return { store, scrub: scrubberOf(spec), secretsOf: (iteration) => sink.heldSecrets?.(iteration) ?? [] }
+  return { store, scrub: scrubberOf(spec), secretsOf: (flight) => sink.heldSecrets?.(flight) ?? [] }
 }
 
 function maskedLog({ sink, admits }: CodedStepsParts, log: CodeLog): CodeSurroundings['log'] {
-  return (iteration, level, line) => {
+  return (flight, level, line) => {
     if (admits?.(level) === false) return
     const text = typeof line === 'string' ? line : line()
     if (sink.logged === undefined) log(level, text)
-    else sink.logged(iteration, text, (masked) => log(level, masked))
+    else sink.logged(flight, text, (masked) => log(level, masked))
   }
 }
 
@@ -468,7 +468,7 @@ function modulesOf(
   habits: Habits,
 ): LoadedModules {
   const modules: LoadedModules = new LoadedModules(moduleCode(spec), {
-    console: codeConsole((...line) => log(modules.caller!.iteration, ...line)) as Console,
+    console: codeConsole((...line) => log(modules.caller!.flight, ...line)) as Console,
     env: Object.fromEntries([...fixed.environment].map(([name, { value }]) => [name, value])),
     isWatched: habits.resolvesModules,
   })

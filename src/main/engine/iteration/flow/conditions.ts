@@ -5,14 +5,15 @@ import { stepValuesIn } from '../../../../shared/task/values/expression-variable
 import { valueFits } from '../../measure/comparisons.ts'
 import { compileText, compileWithValues } from '../../request/expression-values.ts'
 import type { ValueSources } from '../../request/variables.ts'
+import type { Flight } from '../state/flight.ts'
 import type { Iteration } from '../state/iteration.ts'
 
 /** The values that the expressions of a task with steps can use. */
 export interface IterationValues extends ValueSources {
-  /** Makes `step` and the drawn values refer to this iteration. */
-  enter?: ((iteration: Iteration) => void) | undefined
-  /** Returns the iteration that was entered last. */
-  entered?: (() => Iteration | null) | undefined
+  /** Makes `step` and the drawn values refer to the iteration of this flight. */
+  enter?: ((flight: Flight) => void) | undefined
+  /** Returns the flight that was entered last. */
+  entered?: (() => Flight | null) | undefined
 }
 
 /**
@@ -37,7 +38,7 @@ export function compileCondition(
   const needs = textsOf(comparison, mapComparison).flatMap(stepValuesIn).map(placeOf)
   return (iteration) => {
     const { values, n } = iteration
-    sources.enter?.(iteration)
+    sources.enter?.(iteration.flight)
     const value = variable === null ? values.get(place) : variable.text(n)
     if (value == null || (isEmptyMissing && value === '') || needs.some((at) => values.get(at) === null)) return !wanted
     return (fixed ?? variant?.(n))?.(value) === wanted

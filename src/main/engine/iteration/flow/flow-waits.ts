@@ -6,6 +6,7 @@ import type { RunTime } from '../../schedule/run-time.ts'
 import { CodeSecrets, secretsPassedOn } from '../state/code-secrets.ts'
 import { WAITING } from './flow-instructions.ts'
 import type { FlowProgram } from './flow-program.ts'
+import type { Flight } from '../state/flight.ts'
 import type { Iteration } from '../state/iteration.ts'
 import { LimitWaits, type CountLimit } from './limit-waits.ts'
 import { Moments, type MomentParts } from './moments.ts'
@@ -17,8 +18,8 @@ export interface WaitingLane {
   users: { readonly hasMoved: boolean; isMoved(user: VirtualUser): boolean }
   /** Continues the flow. @param dueAt when its next step is due. @param givesUp ends the iteration instead. */
   goOn(iteration: Iteration, dueAt: number, givesUp: boolean): void
-  /** Ends an iteration instead of its next step. */
-  giveUp(iteration: Iteration): void
+  /** Ends the iteration instead of this step. */
+  giveUp(flight: Flight): void
   /** Does so for all iterations, from now on. */
   cutOff(now: number): void
 }
@@ -34,7 +35,7 @@ export interface FlowWaitParts extends Pick<MomentParts, 'timers'> {
   limits?: Limits | undefined
   /** Removes the secrets of the task. `secretsOf` returns those of an iteration. */
   scrub: Scrub
-  secretsOf: (iteration: Iteration) => readonly string[]
+  secretsOf: (flight: Flight) => readonly string[]
 }
 
 /**
@@ -58,7 +59,7 @@ export class FlowWaits {
     const used = usedLimits(spec).map((name) => [name, spec.rateLimits![name]!] as const)
     this.#limits =
       limits && used.length > 0 ? new LimitWaits(Object.fromEntries(used), limits, timers, countLimit) : null
-    if (parts.program !== undefined) parts.program.put = (iteration, queue, item) => this.put(iteration, queue, item)
+    if (parts.program !== undefined) parts.program.put = (flight, queue, item) => this.put(flight, queue, item)
   }
 
   get endsByTime(): boolean {
@@ -83,21 +84,22 @@ export class FlowWaits {
     const wait = this.#parts.program!.awaitedBy(iteration)
     if (wait.do === 'put') return this.#goOn(iteration, dueAt, false)
     if (wait.do === 'until') return this.#moments.add(iteration, wait, dueAt)
-    if (wait.do === 'limit') return this.pass(iteration, wait.names, dueAt, (at) => this.#goOn(iteration, at, false))
-    this.take(iteration, wait.queue, wait.waitMs, (item) => {
+    if (wait.do === 'limit')
+      return this.pass(iteration.flight, wait.names, dueAt, (at) => this.#goOn(iteration, at, false))
+    this.take(iteration.flight, wait.queue, wait.waitMs, (item) => {
       if (item !== null) wait.store(iteration, item)
       this.#goOn(iteration, this.#parts.timers.now(), item === null)
     })
   }
 
   /** Waits for a turn at each of these rate limits. If the load ends first, so does the iteration. */
-  pass(iteration: Iteration, limits: readonly string[], dueAt: number, goOn: (at: number) => void): void {
+  pass(flight: Flight, limits: readonly string[], dueAt: number, goOn: (at: number) => void): void {
     if (this.#limits === null) return goOn(dueAt)
-    const { n, step } = iteration
-    this.#limits.pass(iteration, limits, dueAt, (at) => {
+    const { n, step } = flight
+    this.#limits.pass(flight, limits, dueAt, (at) => {
       // It may have been cancelled at the end of the run.
-      if (!iteration.isActive || iteration.n !== n || iteration.step !== step) return
-      if (at === null || this.#isRemoved(iteration, at)) this.#lane.giveUp(iteration)
+      if (!flight.isActive || flight.n !== n || flight.step !== step) return
+      if (at === null || this.#isRemoved(flight.iteration, at)) this.#lane.giveUp(flight)
       else goOn(at)
     })
   }
@@ -108,9 +110,9 @@ export class FlowWaits {
   }
 
   /** The same for the user of an iteration that has ended. `then` is also called if it gets no turn. */
-  takeSkippedTurns(iteration: Iteration, limits: readonly string[], dueAt: number, then: () => void): void {
+  takeSkippedTurns(flight: Flight, limits: readonly string[], dueAt: number, then: () => void): void {
     if (this.#limits === null) then()
-    else this.#limits.pass(iteration, limits, dueAt, then)
+    else this.#limits.pass(flight, limits, dueAt, then)
   }
 
   endSkippedTurns(mustEnd: (user: VirtualUser) => boolean = () => true): void {
@@ -132,14 +134,14 @@ export class FlowWaits {
     return this.#names.has(queue)
   }
 
-  put(iteration: Iteration, queue: string, item: QueueItem): void {
+  put(flight: Flight, queue: string, item: QueueItem): void {
     const { queues, scrub, secretsOf } = this.#parts
-    const secrets = secretsPassedOn(item.text, secretsOf(iteration), scrub)
+    const secrets = secretsPassedOn(item.text, secretsOf(flight), scrub)
     queues.put(queue, secrets.length === 0 ? item : { ...item, secrets })
   }
 
   /** See `Queues.take`. */
-  take({ user }: Iteration, queue: string, waitMs: number, answer: (item: QueueItem | null) => void): () => void {
+  take({ user }: Flight, queue: string, waitMs: number, answer: (item: QueueItem | null) => void): () => void {
     const end = this.#parts.queues.take(queue, waitMs, (item) => {
       this.#takers.delete(end)
       if (item?.secrets !== undefined)

@@ -5,7 +5,7 @@ import type { Limits } from '../../queues/queue-messages.ts'
 import { RateSchedule } from '../../queues/rate-schedule.ts'
 import type { Timers } from '../../schedule/pacer.ts'
 import type { RunTime } from '../../schedule/run-time.ts'
-import type { Iteration } from '../state/iteration.ts'
+import type { Flight } from '../state/flight.ts'
 import { ThinkQueue } from './think-queue.ts'
 import type { VirtualUser } from '../state/virtual-user.ts'
 
@@ -19,7 +19,7 @@ export type CountLimit = (limit: string, what: LimitCount, amount: number, at: n
 const TOLERATED_LENGTH = 1.02
 
 interface Waiter {
-  iteration: Iteration
+  flight: Flight
   since: number
   /** The limit at which it waits, and those after it. */
   names: readonly string[]
@@ -86,17 +86,17 @@ export class LimitWaits {
   }
 
   /** Passes the limits one after the other. `then` may be called during this call. */
-  pass(iteration: Iteration, names: readonly string[], dueAt: number, then: AfterLimits): void {
+  pass(flight: Flight, names: readonly string[], dueAt: number, then: AfterLimits): void {
     const [name, time] = [names[0], this.#time]
     if (name === undefined || time === null) return then(dueAt)
     const limit = this.#limits.get(name)
-    if (limit === undefined) return this.pass(iteration, names.slice(1), dueAt, then)
-    const waiter: Waiter = { iteration, since: dueAt, names, then, leave: null, hasNoTurn: false, isTooLate: false }
-    this.#waiters.set(iteration.slot, waiter)
-    const [startAt, passedAt] = [time.startedAt + time.loadStartMs, limit.passedAt.get(iteration.user)]
+    if (limit === undefined) return this.pass(flight, names.slice(1), dueAt, then)
+    const waiter: Waiter = { flight, since: dueAt, names, then, leave: null, hasNoTurn: false, isTooLate: false }
+    this.#waiters.set(flight.slot, waiter)
+    const [startAt, passedAt] = [time.startedAt + time.loadStartMs, limit.passedAt.get(flight.user)]
     if (limit.schedule !== null) {
       const at = startAt + limit.schedule.ownTurn(dueAt - startAt, passedAt === undefined ? null : dueAt - passedAt)
-      return at > dueAt + 0.01 ? this.#hold(waiter, at) : this.#wake(iteration.slot, dueAt)
+      return at > dueAt + 0.01 ? this.#hold(waiter, at) : this.#wake(flight.slot, dueAt)
     }
     const now = this.#timers.now()
     // Users who have just begun must count before they get their part.
@@ -113,8 +113,8 @@ export class LimitWaits {
   }
 
   /** Lets some users give up. @param mustEnd `hasNoTurn`: the user would wait for ever. */
-  end(mustEnd: (iteration: Iteration, hasNoTurn: boolean) => boolean, now: number): void {
-    const ending = [...this.#waiters.values()].filter(({ iteration, hasNoTurn }) => mustEnd(iteration, hasNoTurn))
+  end(mustEnd: (flight: Flight, hasNoTurn: boolean) => boolean, now: number): void {
+    const ending = [...this.#waiters.values()].filter(({ flight, hasNoTurn }) => mustEnd(flight, hasNoTurn))
     for (const waiter of ending) {
       this.#remove(waiter)
       waiter.leave?.()
@@ -124,7 +124,8 @@ export class LimitWaits {
     for (const { then } of ending) then(null)
   }
 
-  #countWait({ iteration: { dueAt, isActive }, since, names, hasNoTurn }: Waiter, at: number, passes: boolean): void {
+  #countWait({ flight, since, names, hasNoTurn }: Waiter, at: number, passes: boolean): void {
+    const { dueAt, isActive } = flight.iteration
     const [name, { startedAt, loadStartMs, endMs }] = [names[0]!, this.#time!]
     if (hasNoTurn && endMs - loadStartMs > TOLERATED_LENGTH * this.#limits.get(name)!.stagesEndMs)
       this.#count(name, 'afterStages', 1, at)
@@ -139,25 +140,25 @@ export class LimitWaits {
     waiter.hasNoTurn = at === Infinity
     waiter.isTooLate = at - this.#time!.startedAt >= this.#time!.endMs
     if (waiter.isTooLate) this.#tooLate++
-    if (!waiter.hasNoTurn) this.#queue.add(waiter.iteration.slot, at)
+    if (!waiter.hasNoTurn) this.#queue.add(waiter.flight.slot, at)
   }
 
-  #remove({ iteration, isTooLate }: Waiter): void {
-    this.#waiters.delete(iteration.slot)
+  #remove({ flight, isTooLate }: Waiter): void {
+    this.#waiters.delete(flight.slot)
     if (isTooLate) this.#tooLate--
   }
 
   #wake(slot: number, at: number): void {
     const waiter = this.#waiters.get(slot)
     if (waiter === undefined) return
-    const { iteration, names, then } = waiter
+    const { flight, names, then } = waiter
     const { startedAt, endMs } = this.#time!
     this.#remove(waiter)
     const isInTime = at - startedAt < endMs
     this.#countWait(waiter, at, isInTime)
     if (!isInTime) return then(null)
     // A user who takes two turns at one limit has been away before both.
-    if (!names.includes(names[0]!, 1)) this.#limits.get(names[0]!)!.passedAt.set(iteration.user, at)
-    this.pass(iteration, names.slice(1), at, then)
+    if (!names.includes(names[0]!, 1)) this.#limits.get(names[0]!)!.passedAt.set(flight.user, at)
+    this.pass(flight, names.slice(1), at, then)
   }
 }

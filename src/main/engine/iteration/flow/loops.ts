@@ -41,7 +41,7 @@ function compileForEach(loop: Extract<Loop, { forEach: string }>, placeOf: (name
     if (done === 0) {
       const text = iteration.values.get(from)
       if (text === null) {
-        iteration.noteMissing(from)
+        iteration.user.noteMissing(from)
         return iteration.values.problemOf(from) ?? msg('loop.listMissing', { list })
       }
       const items = jsonItems(text)

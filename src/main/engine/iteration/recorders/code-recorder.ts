@@ -13,7 +13,9 @@ import { originText } from '../../transport/common/compiled-request.ts'
 import { secretsKeeper } from '../state/code-secrets.ts'
 import { keepSentTokens } from '../state/user-tokens.ts'
 import type { CompiledStep } from '../compile-steps.ts'
-import { hasTime, type Iteration, type IterationSink, type StepFailure } from '../state/iteration.ts'
+import { hasTime, type StepFailure } from '../state/step-failure.ts'
+import type { Flight } from '../state/flight.ts'
+import type { IterationSink } from '../state/iteration-sink.ts'
 import type { Workload } from '../../../../shared/task/workload.ts'
 
 /** For each step. Tests in a loop can rightly differ only in a number, so more of them stay apart than of the messages. */
@@ -33,14 +35,14 @@ interface CodeRecorderParts {
 
 /** What records the steps themselves. */
 interface StepRecorder extends IterationSink {
-  secretsOf(iteration: Iteration): string[]
-  messageOfCode: ((iteration: Iteration, failure: StepFailure) => Text) | null
+  secretsOf(flight: Flight): string[]
+  messageOfCode: ((flight: Flight, failure: StepFailure) => Text) | null
 }
 
 /** Returns a sink that also records what code does. */
 export function recordCode(ofSteps: StepRecorder, parts: CodeRecorderParts): IterationSink {
-  const code = new CodeRecorder(parts, (iteration) => ofSteps.secretsOf(iteration))
-  ofSteps.messageOfCode = (iteration, failure) => code.messageOf(iteration, failure)
+  const code = new CodeRecorder(parts, (flight) => ofSteps.secretsOf(flight))
+  ofSteps.messageOfCode = (flight, failure) => code.messageOf(flight, failure)
   return decorated<IterationSink>(ofSteps, { ...code.sink, variableSet: secretsKeeper(parts.spec) })
 }
 
@@ -72,15 +74,15 @@ class CodeRecorder {
   }
 
   readonly sink: CodeSink = {
-    tested: (iteration, name, problem) => this.#tested(iteration, name, problem === null),
-    logged: (iteration, text, write) => this.#later(iteration, (secrets) => write(this.#masking.text(text, secrets))),
-    skipped: ({ stepDueAt }, isPlaceholder) => {
-      if (!isPlaceholder) this.#parts.recorder.tallyFor(stepDueAt).skippedSteps++
+    tested: (flight, name, problem) => this.#tested(flight, name, problem === null),
+    logged: (flight, text, write) => this.#later(flight, (secrets) => write(this.#masking.text(text, secrets))),
+    skipped: ({ dueAt }, isPlaceholder) => {
+      if (!isPlaceholder) this.#parts.recorder.tallyFor(dueAt).skippedSteps++
     },
-    codeSent: ({ user, own, redirect, stepDueAt }, sentAt, bytes) => {
+    codeSent: ({ user, own, redirect, dueAt }, sentAt, bytes) => {
       keepSentTokens(user, own!.path, own!)
       this.#parts.recorder.reached(originText(redirect ?? own!))
-      this.#parts.recorder.sentFurther(stepDueAt, sentAt, bytes)
+      this.#parts.recorder.sentFurther(dueAt, sentAt, bytes)
     },
     codeEnded: (request, now) => this.#requestEnded(request, now),
     codeRan: ({ step }, busyMs) => {
@@ -90,29 +92,29 @@ class CodeRecorder {
   }
 
   /** The message by which a failure is grouped: without secrets, and without values that differ each time. */
-  messageOf(iteration: Iteration, { message }: StepFailure): Text {
-    const { step, user, stepStatus } = iteration
+  messageOf(flight: Flight, { message }: StepFailure): Text {
+    const { step, user, status } = flight
     const known = this.#messages[step]!.get(english(message))
     if (known !== undefined) return known
     const named = (problem: Text): Text => msg('step.failure', { step: this.#parts.steps[step]!.name, problem })
     const create = (kept: Text): Text => {
-      const secrets = this.#secretsOf(iteration)
+      const secrets = this.#secretsOf(flight)
       return named(mapText(kept, (text) => this.#masked(text, secrets)))
     }
     const { codeSecrets } = user
     const text = codeSecrets === null ? message : mapText(message, (part) => codeSecrets.maskIn(part))
-    return this.#messages[step]!.add(text, create, stepStatus) ?? named(OTHER_FAILURES)
+    return this.#messages[step]!.add(text, create, status) ?? named(OTHER_FAILURES)
   }
 
-  #tested(iteration: Iteration, name: string, passed: boolean): void {
-    const { step, user, dueAt, stepDueAt } = iteration
+  #tested(flight: Flight, name: string, passed: boolean): void {
+    const { step, user, iteration, dueAt } = flight
     const { recorder, names, steps } = this.#parts
     // Shared code runs before the first step is due.
-    const found = recorder.tallyFor(Math.max(dueAt, stepDueAt)).found!
+    const found = recorder.tallyFor(Math.max(iteration.dueAt, dueAt)).found!
     const isDefault = name === (steps[step]!.request.grpc === undefined ? DEFAULT_STATUS_CHECK : DEFAULT_GRPC_CHECK)
     const known = isDefault ? this.#defaultChecks[step] : this.#tests[step]!.get(name)
     if (known !== undefined) return found.check(known, passed)
-    this.#later(iteration, (secrets) => {
+    this.#later(flight, (secrets) => {
       const placeOf = (shown: string): number => names.placeOfCheck(`${steps[step]!.name}: ${shown}`)
       if (isDefault) return found.check((this.#defaultChecks[step] = placeOf(name)), passed)
       const create = (kept: Text): number => placeOf(this.#masked(english(kept), secrets))
@@ -121,21 +123,21 @@ class CodeRecorder {
     })
   }
 
-  #requestEnded({ step, stepStatus, received, failure, dueAt, stepDueAt, stepSentAt }: Iteration, now: number): void {
+  #requestEnded({ step, status, received, failure, iteration, dueAt, sentAt }: Flight, now: number): void {
     const { recorder, names, steps } = this.#parts
-    const tally = recorder.tallyFor(stepDueAt)
+    const tally = recorder.tallyFor(dueAt)
     const row = tally.found!.step(names.placeOfRequest(codePart(steps[step]!.name)))
     tally.bytesReceived += received
     row.requests++
-    if (recorder.tallyFor(dueAt) !== tally) row.ofWarmup++
-    if (failure === null) tally.statuses[stepStatus]!++
+    if (recorder.tallyFor(iteration.dueAt) !== tally) row.ofWarmup++
+    if (failure === null) tally.statuses[status]!++
     // As for the files of a page, the row shows a bad status even if the step does not fail for it.
-    if (failure !== null || stepStatus >= 400) row.failed++
-    if (hasTime(failure)) recordTimes(row, stepDueAt, stepSentAt, now, stepStatus)
+    if (failure !== null || status >= 400) row.failed++
+    if (hasTime(failure)) recordTimes(row, dueAt, sentAt, now, status)
   }
 
-  #later(iteration: Iteration, use: (secrets: readonly string[]) => void): void {
-    const [{ user }, known] = [iteration, this.#secretsOf(iteration)]
+  #later(flight: Flight, use: (secrets: readonly string[]) => void): void {
+    const [{ user }, known] = [flight, this.#secretsOf(flight)]
     if (this.#waiting.push(() => use([...(user.codeSecrets?.all ?? []), ...known])) >= MAX_WAITING) this.#flush()
   }
 

@@ -29,8 +29,12 @@ import type { CompiledStep } from '../compile-steps.ts'
 import type { FlowProgram, TransactionWatcher } from '../flow/flow-program.ts'
 import { groupDurationsOf } from './group-durations.ts'
 import { prepareSteps, createIterationLane } from '../create-iteration-lane.ts'
-import type { IterationOptions, IterationLane } from '../iteration-lane.ts'
-import { hasTime, hasTimedOut, type IterationSink, type Iteration, type StepFailure } from '../state/iteration.ts'
+import type { IterationLane } from '../iteration-lane.ts'
+import type { IterationOptions } from '../lane-parts.ts'
+import { hasTime, hasTimedOut, type StepFailure } from '../state/step-failure.ts'
+import type { IterationSink } from '../state/iteration-sink.ts'
+import type { Iteration } from '../state/iteration.ts'
+import type { Flight } from '../state/flight.ts'
 import { connectionScopeOf } from '../../../../shared/task/running/connection-scope.ts'
 import { StreamTotal } from '../../../../shared/results/counting/totals/stream-total.ts'
 import { originText, type CompiledRequest } from '../../transport/common/compiled-request.ts'
@@ -165,7 +169,7 @@ async function waitsOf(
 class IterationRecorder implements IterationSink {
   metrics: IterationSink['metrics']
   /** Set if the task has code, whose messages vary and can hold its secrets. */
-  messageOfCode: ((iteration: Iteration, failure: StepFailure) => Text) | null = null
+  messageOfCode: ((flight: Flight, failure: StepFailure) => Text) | null = null
   readonly #recorder: Recorder
   readonly #steps: readonly CompiledStep[]
   readonly #log: (text: Text) => void
@@ -184,128 +188,124 @@ class IterationRecorder implements IterationSink {
     this.#lastMessages = steps.map(({ name }) => ({ problem: '', message: `${name}: ` }))
   }
 
-  wantsContent({ step }: Iteration, status: number): boolean {
+  wantsContent({ step }: Flight, status: number): boolean {
     const { checks, name } = this.#steps[step]!
     return checks.refusesStatus(status) && this.#recorder.wantsSample(status, `${name}: ${statusText(status)}`)
   }
 
-  sent(iteration: Iteration, sentAt: number, bytes: number): void {
-    const { dueAt, sentAt: before, stepDueAt, stepSentAt } = iteration
-    const { secrets } = this.#steps[iteration.step]!
-    for (let i = 0; i < secrets.length; i++) iteration.sentSecrets[i] = iteration.values.get(secrets[i]!)
-    if (iteration.own !== null) keepSentTokens(iteration.user, iteration.own.path, iteration.own)
-    this.#carryOver(iteration)
-    if (before === 0) this.#recorder.tallyFor(dueAt).started++
-    this.#recorder.sentFurther(stepDueAt, sentAt, bytes)
-    const other = iteration.redirect ?? iteration.own
-    if (other !== null) this.#reached(iteration, other)
+  sent(flight: Flight, sentAt: number, bytes: number): void {
+    const { iteration, dueAt } = flight
+    const { secrets } = this.#steps[flight.step]!
+    for (let i = 0; i < secrets.length; i++) flight.sentSecrets[i] = flight.values.get(secrets[i]!)
+    if (flight.own !== null) keepSentTokens(flight.user, flight.own.path, flight.own)
+    this.#carryOver(flight)
+    if (iteration.sentAt === 0) this.#recorder.tallyFor(iteration.dueAt).started++
+    this.#recorder.sentFurther(dueAt, sentAt, bytes)
+    const other = flight.redirect ?? flight.own
+    if (other !== null) this.#reached(flight, other)
     // Redirects are part of their step.
-    if (stepSentAt === 0) this.#recorder.tallyFor(stepDueAt).lag.record(micros(sentAt - stepDueAt))
+    if (flight.sentAt === 0) this.#recorder.tallyFor(dueAt).lag.record(micros(sentAt - dueAt))
   }
 
-  resent({ stepDueAt }: Iteration, bytes: number, challenge?: AnsweredChallenge): void {
-    this.#recorder.resent(stepDueAt, bytes, 0, challenge)
+  resent({ dueAt }: Flight, bytes: number, challenge?: AnsweredChallenge): void {
+    this.#recorder.resent(dueAt, bytes, 0, challenge)
   }
 
   extraReply(dueAt: number): void {
     this.#recorder.extraReply(dueAt)
   }
 
-  streamTotals(iteration: Iteration): StreamTotal[] {
-    return [
-      this.#recorder.tallyFor(iteration.stepDueAt).pieces!,
-      (this.#tallyFor(iteration).pieces ??= new StreamTotal()),
-    ]
+  streamTotals(flight: Flight): StreamTotal[] {
+    return [this.#recorder.tallyFor(flight.dueAt).pieces!, (this.#tallyFor(flight).pieces ??= new StreamTotal())]
   }
 
-  judge(iteration: Iteration, exchange: Exchange): CheckFailure | null {
-    const { checksPassed, checksFailed } = this.#tallyFor(iteration)
-    return this.#steps[iteration.step]!.checks.judge(exchange, checksPassed, checksFailed)
+  judge(flight: Flight, exchange: Exchange): CheckFailure | null {
+    const { checksPassed, checksFailed } = this.#tallyFor(flight)
+    return this.#steps[flight.step]!.checks.judge(exchange, checksPassed, checksFailed)
   }
 
   responded(
-    iteration: Iteration,
+    flight: Flight,
     { status, head, body, responseTimeMs }: Exchange,
     now: number,
     failure: StepFailure | null,
   ): void {
-    const tally = this.#recorder.tallyFor(iteration.stepDueAt)
-    iteration.stepStatus = status
+    const tally = this.#recorder.tallyFor(flight.dueAt)
+    flight.status = status
     tally.statuses[status]!++
-    tally.firstByte.record(micros(iteration.stepHeadAt - iteration.stepSentAt))
-    if (failure !== null) this.#sample(iteration, failure, now, responseTimeMs, head, body)
+    tally.firstByte.record(micros(flight.headAt - flight.sentAt))
+    if (failure !== null) this.#sample(flight, failure, now, responseTimeMs, head, body)
   }
 
-  stepEnded(iteration: Iteration, now: number): void {
-    const { failure, received, stepDueAt, stepSentAt } = iteration
-    const tally = this.#recorder.tallyFor(iteration.stepDueAt)
-    const step = this.#tallyFor(iteration)
-    this.#carryOver(iteration)
+  stepEnded(flight: Flight, now: number): void {
+    const { failure, received, dueAt, sentAt } = flight
+    const tally = this.#recorder.tallyFor(flight.dueAt)
+    const step = this.#tallyFor(flight)
+    this.#carryOver(flight)
     tally.bytesReceived += received
     step.requests++
-    if (this.#recorder.tallyFor(iteration.dueAt) !== tally) step.ofWarmup++
-    if ((iteration.attempts?.retries ?? 0) > 0) tally.retries++
-    if (awaitsRetry(iteration)) tally.refusals++
-    if (awaitsRetry(iteration) || iteration.isRefused) step.retried++
-    if (iteration.redirect !== null) this.#redirected(iteration, iteration.redirect)
+    if (this.#recorder.tallyFor(flight.iteration.dueAt) !== tally) step.ofWarmup++
+    if ((flight.attempts?.retries ?? 0) > 0) tally.retries++
+    if (awaitsRetry(flight)) tally.refusals++
+    if (awaitsRetry(flight) || flight.isRefused) step.retried++
+    if (flight.redirect !== null) this.#redirected(flight, flight.redirect)
     if (hasTime(failure)) {
-      recordTimes(tally, stepDueAt, stepSentAt, now, iteration.stepStatus)
-      recordTimes(step, stepDueAt, stepSentAt, now, iteration.stepStatus)
-      const { name } = this.#steps[iteration.step]!
-      if (tally.tracing.record(iteration.step, name, now - stepDueAt, iteration.details)) this.#keep(iteration, now)
+      recordTimes(tally, dueAt, sentAt, now, flight.status)
+      recordTimes(step, dueAt, sentAt, now, flight.status)
+      const { name } = this.#steps[flight.step]!
+      if (tally.tracing.record(flight.step, name, now - dueAt, flight.details)) this.#keep(flight, now)
     }
     if (failure === null) return
     step.failed++
     // A request that could not connect was tried, so it is a failed one.
-    if (stepSentAt === 0 && failure.hasNoResponse && !lacksResponse(failure.kind)) step.unsent++
+    if (sentAt === 0 && failure.hasNoResponse && !lacksResponse(failure.kind)) step.unsent++
     if (failure.isUntested === true && failure.lacksValue !== true) tally.untested++
-    tally.errors.count(failure.kind, failure.status, this.#messageOf(iteration, failure))
-    if (failure.hasNoResponse) this.#sample(iteration, failure, now, now - stepDueAt, null, null)
+    tally.errors.count(failure.kind, failure.status, this.#messageOf(flight, failure))
+    if (failure.hasNoResponse) this.#sample(flight, failure, now, now - dueAt, null, null)
   }
 
-  lost(loss: Iteration, now: number, countsAsIteration: boolean): void {
+  lost(loss: Flight, now: number, countsAsIteration: boolean): void {
     const failure = loss.failure!
     if (countsAsIteration)
       for (const what of ['started', 'completed', 'failed'] as const) this.#recorder.tallyFor(now).carriedOver[what]++
-    if (loss.whole !== null) this.heldUntil(loss, now)
     this.#tallyFor(loss).failed++
     this.#recorder.tallyFor(now).errors.count(failure.kind, 0, this.#messageOf(loss, failure))
     this.#sample(loss, failure, now, 0, null, null)
   }
 
-  heldUntil(step: Iteration, now: number): void {
-    this.#recorder.carryOver(step.whole ?? step, now)
+  heldUntil(step: Flight, now: number): void {
+    this.#recorder.carryOver(step.iteration, now)
   }
 
-  flowCodeEnded(iteration: Iteration, _now: number): void {
-    const { failure, stepDueAt } = iteration
+  flowCodeEnded(flight: Flight, _now: number): void {
+    const { failure, dueAt } = flight
     if (failure === null) return
-    this.#carryOver(iteration)
-    this.#recorder.tallyFor(stepDueAt).errors.count(failure.kind, 0, this.#messageOf(iteration, failure))
+    this.#carryOver(flight)
+    this.#recorder.tallyFor(dueAt).errors.count(failure.kind, 0, this.#messageOf(flight, failure))
   }
 
-  fileSent(file: Iteration, sentAt: number, bytes: number): void {
-    this.#reached(file, file.redirect ?? file.file!.request)
-    this.#recorder.sentFurther(file.stepDueAt, sentAt, bytes)
+  fileSent(file: Flight, sentAt: number, bytes: number): void {
+    this.#reached(file, file.redirect!)
+    this.#recorder.sentFurther(file.dueAt, sentAt, bytes)
   }
 
-  fileResponded(file: Iteration, status: number): void {
-    file.stepStatus = status
-    this.#recorder.tallyFor(file.stepDueAt).statuses[status]!++
+  fileResponded(file: Flight, status: number): void {
+    file.status = status
+    this.#recorder.tallyFor(file.dueAt).statuses[status]!++
   }
 
-  fileEnded({ step, stepStatus, received, failure, dueAt, stepDueAt, stepSentAt }: Iteration, now: number): void {
-    const tally = this.#recorder.tallyFor(stepDueAt)
+  fileEnded({ step, status, received, failure, iteration, dueAt, sentAt }: Flight, now: number): void {
+    const tally = this.#recorder.tallyFor(dueAt)
     const files = tally.steps[this.#filePlaces[step]!]!
     tally.bytesReceived += received
     files.requests++
-    if (this.#recorder.tallyFor(dueAt) !== tally) files.ofWarmup++
+    if (this.#recorder.tallyFor(iteration.dueAt) !== tally) files.ofWarmup++
     if (failure !== null) files.failed++
-    if (hasTime(failure)) recordTimes(files, stepDueAt, stepSentAt, now, stepStatus)
+    if (hasTime(failure)) recordTimes(files, dueAt, sentAt, now, status)
   }
 
-  pageFailed(page: Iteration, now: number): void {
-    this.#sample(page, page.failure!, now, now - page.stepDueAt, null, null)
+  pageFailed(page: Flight, now: number): void {
+    this.#sample(page, page.failure!, now, now - page.dueAt, null, null)
   }
 
   hostRefused(host: string): void {
@@ -348,77 +348,71 @@ class IterationRecorder implements IterationSink {
     this.#recorder.idle(now)
   }
 
-  secretsOf(iteration: Iteration): string[] {
-    const { n, step, values, sentSecrets, user, own } = iteration
+  secretsOf(flight: Flight): string[] {
+    const { n, step, values, sentSecrets, user, own } = flight
     const { secrets, drawnSecrets } = this.#steps[step]!
-    const extracted = [
-      ...sentSecrets,
-      ...secrets.map((place) => values.get(place)),
-      ...(drawnSecrets?.(iteration) ?? []),
-    ]
+    const extracted = [...sentSecrets, ...secrets.map((place) => values.get(place)), ...(drawnSecrets?.(flight) ?? [])]
     const ofCode = [...(user.codeSecrets?.all ?? []), ...secretsOfHeaders(own?.headers)]
     return [...this.#recorder.rowSecrets(n), ...secretsOfValues(extracted), ...ofCode]
   }
 
   /** All steps have the same secret values. */
-  heldSecrets({ n, values, user }: Iteration): string[] {
+  heldSecrets({ n, values, user }: Flight): string[] {
     const extracted = secretsOfValues(this.#steps[0]!.secrets.map((place) => values.get(place)))
     return [...this.#recorder.rowSecrets(n), ...extracted, ...(user.codeSecrets?.all ?? [])]
   }
 
   /** The steps of a user who leaves are no iteration. */
-  #carryOver(step: Iteration): void {
-    if (!step.isLeaving) this.#recorder.carryOver(step.whole ?? step, step.stepDueAt)
+  #carryOver(step: Flight): void {
+    if (!step.iteration.isLeaving) this.#recorder.carryOver(step.iteration, step.dueAt)
   }
 
   /** The servers of the steps themselves are known before the run. */
-  #reached({ step }: Iteration, to: CompiledRequest): void {
+  #reached({ step }: Flight, to: CompiledRequest): void {
     const { host, port } = this.#steps[step]!.request
     if (to.host !== host || to.port !== port) this.#recorder.reached(originText(to))
   }
 
-  #redirected(iteration: Iteration, to: CompiledRequest): void {
-    const { name, request } = this.#steps[iteration.step]!
-    const { redirected } = this.#recorder.tallyFor(iteration.stepDueAt)
-    redirected.count(name, originText(iteration.own ?? request), originText(to) + to.path, () =>
-      this.secretsOf(iteration),
-    )
+  #redirected(flight: Flight, to: CompiledRequest): void {
+    const { name, request } = this.#steps[flight.step]!
+    const { redirected } = this.#recorder.tallyFor(flight.dueAt)
+    redirected.count(name, originText(flight.own ?? request), originText(to) + to.path, () => this.secretsOf(flight))
   }
 
   /** The request as the task has it, or as code has made it. */
-  #written({ step, own }: Iteration): { method: string; url: string } {
+  #written({ step, own }: Flight): { method: string; url: string } {
     const { request, url } = this.#steps[step]!
     return own === null ? { method: request.method, url } : { method: own.method, url: originText(own) + own.path }
   }
 
-  #keep(iteration: Iteration, now: number): void {
-    const { step, stepDueAt, stepStatus } = iteration
+  #keep(flight: Flight, now: number): void {
+    const { step, dueAt, status } = flight
     const { name } = this.#steps[step]!
     this.#recorder
-      .tallyFor(iteration.stepDueAt)
-      .tracing.keep(step, name, iteration.details, {
-        atMs: this.#recorder.runMs(stepDueAt),
-        dueAt: stepDueAt,
-        sentAt: iteration.stepSentAt,
-        headAt: stepStatus === 0 && iteration.redirects > 0 ? 0 : iteration.stepHeadAt,
+      .tallyFor(flight.dueAt)
+      .tracing.keep(step, name, flight.details, {
+        atMs: this.#recorder.runMs(dueAt),
+        dueAt,
+        sentAt: flight.sentAt,
+        headAt: status === 0 && flight.redirects > 0 ? 0 : flight.headAt,
         endedAt: now,
-        status: stepStatus,
-        failed: iteration.failure !== null,
-        written: this.#written(iteration),
-        secrets: this.secretsOf(iteration),
+        status,
+        failed: flight.failure !== null,
+        written: this.#written(flight),
+        secrets: this.secretsOf(flight),
       })
   }
 
-  #tallyFor({ stepDueAt, step }: Iteration): LiveStepTally {
-    return this.#recorder.tallyFor(stepDueAt).steps[step]!
+  #tallyFor({ dueAt, step }: Flight): LiveStepTally {
+    return this.#recorder.tallyFor(dueAt).steps[step]!
   }
 
-  #messageOf(iteration: Iteration, failure: StepFailure): Text {
-    if (this.messageOfCode !== null) return this.messageOfCode(iteration, failure)
-    const [{ step }, { message }] = [iteration, failure]
+  #messageOf(flight: Flight, failure: StepFailure): Text {
+    if (this.messageOfCode !== null) return this.messageOfCode(flight, failure)
+    const [{ step }, { message }] = [flight, failure]
     const { grpc, message: overSocket } = this.#steps[step]!.request
     // These servers give reasons in their own words.
-    const problem = (grpc ?? overSocket) ? withoutSecrets(message, this.secretsOf(iteration)) : message
+    const problem = (grpc ?? overSocket) ? withoutSecrets(message, this.secretsOf(flight)) : message
     const last = this.#lastMessages[step]!
     if (last.problem !== problem) {
       last.problem = problem
@@ -428,7 +422,7 @@ class IterationRecorder implements IterationSink {
   }
 
   #sample(
-    iteration: Iteration,
+    flight: Flight,
     failure: StepFailure,
     now: number,
     responseTimeMs: number,
@@ -437,19 +431,19 @@ class IterationRecorder implements IterationSink {
   ): void {
     // An error page may show the cookies of its request.
     const secrets = (): string[] => [
-      ...this.secretsOf(iteration),
-      ...(iteration.jar?.values ?? []).flatMap((value) => tokensIn(value, true)),
+      ...this.secretsOf(flight),
+      ...(flight.jar?.values ?? []).flatMap((value) => tokensIn(value, true)),
     ]
     this.#recorder.sample(
-      this.#recorder.tallyFor(iteration.stepDueAt),
+      this.#recorder.tallyFor(flight.dueAt),
       failure.kind,
       failure.status,
-      this.#messageOf(iteration, failure),
+      this.#messageOf(flight, failure),
       now,
       responseTimeMs,
       head,
       body,
-      { written: this.#written(iteration), details: iteration.details, secrets },
+      { written: this.#written(flight), details: flight.details, secrets },
     )
   }
 }
@@ -543,22 +537,21 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
     if (serviceMs > 0 || (open.hasStep && !hasTimeout)) tally.service.record(micros(serviceMs))
   }
 
-  override stepEnded(iteration: Iteration, now: number): void {
-    super.stepEnded(iteration, now)
-    this.#addOutcome(iteration, now)
-    if (iteration.whole === null) this.#addTimes(iteration, now)
+  override stepEnded(flight: Flight, now: number): void {
+    super.stepEnded(flight, now)
+    this.#addOutcome(flight, now)
+    const { dueAt, sentAt } = flight
+    if (flight.isMain) this.#addTimes(flight.iteration, now - dueAt, sentAt > 0 ? now - sentAt : 0)
   }
 
-  override flowCodeEnded(iteration: Iteration, now: number): void {
-    super.flowCodeEnded(iteration, now)
-    this.#addOutcome(iteration, now)
+  override flowCodeEnded(flight: Flight, now: number): void {
+    super.flowCodeEnded(flight, now)
+    this.#addOutcome(flight, now)
   }
 
-  #addOutcome(iteration: Iteration, now: number): void {
-    const { slot, whole, failure } = iteration
-    const main = whole ?? iteration
-    const tally = this.#recorder.tallyFor(main.isCarriedOver ? now : main.dueAt)
-    for (const open of this.#open[whole?.slot ?? slot] ?? []) {
+  #addOutcome({ iteration, failure }: Flight, now: number): void {
+    const tally = this.#recorder.tallyFor(iteration.isCarriedOver ? now : iteration.dueAt)
+    for (const open of this.#open[iteration.slot] ?? []) {
       if (open.tally !== tally) open.failed = false
       open.tally = tally
       open.failed ||= failure !== null
@@ -568,15 +561,15 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
   }
 
   /** Parallel requests take as long as the slowest of them. */
-  parallelEnded(iteration: Iteration, now: number): void {
-    this.#addTimes(iteration, now)
+  parallelEnded(iteration: Iteration, responseMs: number, serviceMs: number): void {
+    this.#addTimes(iteration, responseMs, serviceMs)
   }
 
-  #addTimes({ slot, stepDueAt, stepSentAt }: Iteration, now: number): void {
+  #addTimes({ slot }: Iteration, responseMs: number, serviceMs: number): void {
     for (const open of this.#open[slot] ?? []) {
       open.hasStep = true
-      open.responseMs += now - stepDueAt
-      if (stepSentAt > 0) open.serviceMs += now - stepSentAt
+      open.responseMs += responseMs
+      open.serviceMs += serviceMs
     }
   }
 

@@ -1,7 +1,7 @@
 import { LogMasking } from '../../measure/log/log-masking.ts'
 import { maskTokens } from '../../measure/mask-log.ts'
 import type { Recorder } from '../../measure/recorder.ts'
-import type { Iteration } from '../state/iteration.ts'
+import type { Flight } from '../state/flight.ts'
 import { MetricValues } from './metric-values.ts'
 import type { Workload } from '../../../../shared/task/workload.ts'
 
@@ -9,14 +9,14 @@ import type { Workload } from '../../../../shared/task/workload.ts'
 export function recordedMetrics(
   spec: Workload,
   recorder: Recorder,
-  secretsOf: (iteration: Iteration) => string[],
+  secretsOf: (flight: Flight) => string[],
 ): MetricValues {
   const masking = new LogMasking(recorder.scrub)
   return new MetricValues(spec, {
-    record({ dueAt, stepDueAt }, kind, value) {
+    record({ iteration, dueAt }, kind, value) {
       // Shared code runs before the first step is due.
-      recorder.tallyFor(Math.max(dueAt, stepDueAt)).metrics.record(kind, value, recorder.runMs(performance.now()))
+      recorder.tallyFor(Math.max(iteration.dueAt, dueAt)).metrics.record(kind, value, recorder.runMs(performance.now()))
     },
-    masked: (iteration, text) => maskTokens(masking.text(text, secretsOf(iteration))),
+    masked: (flight, text) => maskTokens(masking.text(text, secretsOf(flight))),
   })
 }

@@ -6,14 +6,15 @@ import type { OwnMetricType } from '../../../../shared/task/metric-types.ts'
 import { nameProblem, partNamesOf } from '../../../../shared/task/steps/metric-names.ts'
 import { ownMetricsOf } from '../../../../shared/task/thresholds/own-metrics.ts'
 import type { Extractor } from '../extraction/extractor.ts'
-import type { Iteration, MetricSink } from '../state/iteration.ts'
+import type { Flight } from '../state/flight.ts'
+import type { MetricSink } from '../state/iteration-sink.ts'
 import type { Workload } from '../../../../shared/task/workload.ts'
 
 /** Where the values of custom metrics go. */
 export interface MetricTarget {
-  record: (iteration: Iteration, kind: MetricKind, value: number) => void
+  record: (flight: Flight, kind: MetricKind, value: number) => void
   /** Removes secrets. Missing if that is done later; no text may be cut then. */
-  masked?: (iteration: Iteration, text: string) => string
+  masked?: (flight: Flight, text: string) => string
 }
 
 const NUMBER = /^([-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*([a-zµμ]*)$/i
@@ -43,8 +44,8 @@ export class MetricValues implements MetricSink {
     this.#written = new Map(ownMetricsOf(spec).map((one) => [one.name, { type: one.type, kind: kindOfMetric(one) }]))
   }
 
-  ofStep(iteration: Iteration, extracts: readonly { extractor: Extractor }[]): Text | null {
-    const metrics = this.#steps[iteration.step]?.metrics
+  ofStep(flight: Flight, extracts: readonly { extractor: Extractor }[]): Text | null {
+    const metrics = this.#steps[flight.step]?.metrics
     if (metrics === undefined) return null
     let failure: Text | null = null
     for (const { extractor } of extracts) {
@@ -55,30 +56,30 @@ export class MetricValues implements MetricSink {
       const isList =
         'which' in extraction && extraction.which === 'all' && !('form' in extraction && extraction.form === 'joined')
       for (const value of isList ? (JSON.parse(found) as unknown[]) : [found]) {
-        const problem = this.#record(iteration, type, kind, value)
+        const problem = this.#record(flight, type, kind, value)
         failure ??= problem
       }
     }
     return failure
   }
 
-  ofCode(iteration: Iteration, type: OwnMetricType, name: unknown, value: unknown): void {
+  ofCode(flight: Flight, type: OwnMetricType, name: unknown, value: unknown): void {
     if (typeof name !== 'string') throw new TypeError(english(msg('metric.nameInvalid', { name: show(name) })))
     const written = this.#written.get(name)
     if (written !== undefined && written.type !== type)
       throw new TypeError(english(msg('metric.twoTypes', { name: show(name), type: written.type, other: type })))
     const kind = written?.kind ?? {
-      ...kindOfMetric({ name: this.#computedName(iteration, name), type }),
+      ...kindOfMetric({ name: this.#computedName(flight, name), type }),
       isComputed: true,
     }
-    const problem = this.#record(iteration, type, kind, value)
+    const problem = this.#record(flight, type, kind, value)
     if (problem !== null) throw new TypeError(english(problem))
   }
 
-  #computedName(iteration: Iteration, name: string): string {
+  #computedName(flight: Flight, name: string): string {
     const known = this.#computed.get(name)
     if (known !== undefined) return known
-    const masked = this.#target.masked?.(iteration, name) ?? name
+    const masked = this.#target.masked?.(flight, name) ?? name
     const problem = nameProblem(name, this.#parts, this.#target.masked ? show(masked) : JSON.stringify(name))
     if (problem !== null) throw new TypeError(english(problem))
     if (this.#computed.size >= MAX_CACHED_NAMES) this.#computed.clear()
@@ -86,26 +87,26 @@ export class MetricValues implements MetricSink {
     return masked
   }
 
-  #record(iteration: Iteration, type: OwnMetricType, kind: MetricKind, given: unknown): Text | null {
+  #record(flight: Flight, type: OwnMetricType, kind: MetricKind, given: unknown): Text | null {
     const value = numberOf(given, type)
     if (value !== null) {
-      this.#target.record(iteration, kind, value)
+      this.#target.record(flight, kind, value)
       // Without masking, a computed name may hold a secret.
-      if (kind.isComputed === undefined || this.#target.masked) this.onValue?.(iteration, kind, value)
+      if (kind.isComputed === undefined || this.#target.masked) this.onValue?.(flight, kind, value)
       return null
     }
     const wanted = type === 'trend' || type === 'gauge' ? 'number' : type
-    return msg(`metric.needs.${wanted}`, { name: kind.name, value: this.#shownValue(iteration, kind, given) })
+    return msg(`metric.needs.${wanted}`, { name: kind.name, value: this.#shownValue(flight, kind, given) })
   }
 
-  #shownValue(iteration: Iteration, { name, isComputed }: MetricKind, value: unknown): Text {
+  #shownValue(flight: Flight, { name, isComputed }: MetricKind, value: unknown): Text {
     if (typeof value !== 'string') return show(value)
     const { masked } = this.#target
     if (masked === undefined) return JSON.stringify(value)
     const key = isComputed ? '' : name
     const shown = this.#shown.get(key) ?? new Set()
     if (shown.size < MAX_SHOWN_VALUES) this.#shown.set(key, shown.add(value))
-    return shown.has(value) ? show(masked(iteration, value)) : msg('metric.otherText')
+    return shown.has(value) ? show(masked(flight, value)) : msg('metric.otherText')
   }
 }
 

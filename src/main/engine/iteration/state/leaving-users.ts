@@ -1,6 +1,7 @@
 import { msg } from '../../../../shared/messages/en/engine.ts'
 import type { Logouts, UserPool } from '../../schedule/user-pool.ts'
-import type { Iteration, IterationSink } from './iteration.ts'
+import type { Iteration } from './iteration.ts'
+import type { IterationSink } from './iteration-sink.ts'
 import type { VirtualUser } from './virtual-user.ts'
 
 /** The `once: leave` steps of a task. */
@@ -90,10 +91,12 @@ export class LeavingUsers implements Logouts<VirtualUser> {
 
   /** There is no iteration that could count as cancelled, so the step fails. */
   cancel(iteration: Iteration, now: number): void {
+    const { flight } = iteration
     iteration.dueAt = now
-    iteration.beginStep(now)
-    iteration.failure = { kind: 'other', status: 0, message: msg('step.noTimeToLeave'), hasNoResponse: true }
-    this.#lane.sink.stepEnded(iteration, now)
+    flight.moveTo(iteration)
+    flight.begin(now)
+    flight.failure = { kind: 'other', status: 0, message: msg('step.noTimeToLeave'), hasNoResponse: true }
+    this.#lane.sink.stepEnded(flight, now)
     this.#end(iteration)
   }
 

@@ -13,10 +13,13 @@ export interface ParallelStep {
 
 /** Tracks the parallel requests of one iteration: which of them can be sent now, and whether any has failed. */
 export class ParallelSteps {
+  readonly dueAt: number
+  /** When the first request was sent; 0: not yet. */
+  sentAt = 0
   /** The longest think time of the steps that have ended, ms. */
   pauseMs = 0
-  /** The longest response time of the steps that have ended, ms. */
-  longestMs = 0
+  /** The steps take as long as the slowest, without their code and their waits at rate limits. */
+  responseMs = 0
   /** A step has failed, and its failure stops the iteration. */
   stops: Stop = false
   isCancelled = false
@@ -31,9 +34,11 @@ export class ParallelSteps {
   /** @param serverOf identifies the server of a step. @param maxAtOnce how many requests can be sent to it at once. */
   constructor(
     steps: readonly ParallelStep[],
+    dueAt: number,
     serverOf: (step: number) => unknown,
     maxAtOnce: (step: number) => number,
   ) {
+    this.dueAt = dueAt
     this.#waiting = [...steps]
     this.#serverOf = serverOf
     this.#maxAtOnce = maxAtOnce
@@ -47,7 +52,18 @@ export class ParallelSteps {
     return next
   }
 
-  ended(step: number): void {
+  took(responseMs: number): void {
+    this.responseMs = Math.max(this.responseMs, responseMs)
+  }
+
+  /** For steps that have all ended by now. */
+  serviceMs(now: number): number {
+    return this.sentAt === 0 ? 0 : Math.min(this.responseMs, now - this.sentAt)
+  }
+
+  ended(step: number, pauseMs = 0, stops: Stop = false): void {
+    this.pauseMs = Math.max(this.pauseMs, pauseMs)
+    this.stops ||= stops
     this.#count(step, -1)
   }
 

@@ -3,15 +3,15 @@ import { drawnAtLogin, drawnReadBy, drawnReadByFlow } from '../../../../shared/t
 import { keepsUsers } from '../../../../shared/task/users/user-rows.ts'
 import type { DrawnRow } from '../../request/drawn-values.ts'
 import type { Rows } from '../../request/variables.ts'
-import type { Iteration } from './iteration.ts'
+import type { Flight } from './flight.ts'
 import type { UserDrawn } from './virtual-user.ts'
 import type { Workload, StepsWorkload } from '../../../../shared/task/workload.ts'
 
 interface UserDrawsParts {
-  /** The iteration whose values are asked for. */
-  present: () => Iteration | null
-  /** When it was due, ms since 1970. */
-  startedAt: (iteration: Iteration) => number
+  /** The flight whose values are asked for. */
+  present: () => Flight | null
+  /** When its iteration was due, ms since 1970. */
+  startedAt: (flight: Flight) => number
 }
 
 /** Whether the values of `draw` depend on more than the number of the iteration. */
@@ -49,12 +49,12 @@ export class UserDraws implements Rows {
   }
 
   row(n: number): readonly string[] {
-    const iteration = this.#parts.present()
-    return iteration?.n === n ? this.#valuesOf(iteration) : this.#row.row(n)
+    const flight = this.#parts.present()
+    return flight?.n === n ? this.#valuesOf(flight) : this.#row.row(n)
   }
 
-  #valuesOf(iteration: Iteration): readonly string[] {
-    const drawn = this.#drawnOf(iteration)
+  #valuesOf(flight: Flight): readonly string[] {
+    const drawn = this.#drawnOf(flight)
     if (drawn.values !== null && !this.changes) return drawn.values
     const values = (drawn.values = this.#row.drawn(drawn.n, drawn.from))
     for (let at = 0; at < values.length; at++) if (this.#isOfUser[at]!) drawn.from[at] = values[at]!
@@ -62,28 +62,28 @@ export class UserDraws implements Rows {
   }
 
   /** @param change 1 when a step begins, and −1 when it is refused. */
-  count(iteration: Iteration, change: 1 | -1): void {
-    const { step } = iteration
+  count(flight: Flight, change: 1 | -1): void {
+    const { step } = flight
     if ((this.#readBy[step]?.length ?? 0) === 0) return
-    const sent = (this.#drawnOf(iteration).sent ??= new Map<number, number>())
+    const sent = (this.#drawnOf(flight).sent ??= new Map<number, number>())
     sent.set(step, (sent.get(step) ?? 0) + change)
   }
 
   /** Draws the values again on which nothing in the iteration relies yet, such as nonces and times. */
-  renew(iteration: Iteration): void {
-    const drawn = this.#drawnOf(iteration)
+  renew(flight: Flight): void {
+    const drawn = this.#drawnOf(flight)
     const ofSent = [...(drawn.sent ?? [])].flatMap(([step, count]) => (count > 0 ? this.#readBy[step]! : []))
-    const drawing = { seedNumber: iteration.newSeedNumber(), at: Date.now() }
+    const drawing = { seedNumber: flight.iteration.newSeedNumber(), at: Date.now() }
     for (const [at, name] of this.columns.entries())
       if (!this.#lasting.includes(name) && !ofSent.includes(name)) drawn.from[at] = drawing
     drawn.values = null
   }
 
-  #drawnOf(iteration: Iteration): UserDrawn {
-    const { user, n } = iteration
+  #drawnOf(flight: Flight): UserDrawn {
+    const { user, n } = flight
     const earlier = user.drawn
     if (earlier?.n === n) return earlier
-    const at = this.#parts.startedAt(iteration)
+    const at = this.#parts.startedAt(flight)
     const drawing = { seedNumber: n, at }
     const from = this.#isOfUser.map((isOfUser, column) =>
       isOfUser ? (earlier?.from[column] ?? { seedNumber: user.number, at }) : drawing,
