@@ -154,7 +154,7 @@ async function executeSteps(command: OnceCommand): Promise<void> {
   scrub = scrubberOfTask(command.call.spec)
   limitMemory(command.memoryMb)
   // Both are entry files, which lie in one folder in the build as in the source.
-  const thread = new URL(import.meta.url.endsWith('.ts') ? 'engine-thread.ts' : 'engine.js', import.meta.url)
+  const thread = new URL(import.meta.url.endsWith('.ts') ? '../engine-thread.ts' : 'engine.js', import.meta.url)
   await (await import('../try/watched-thread.ts')).onceInThread(command, thread, (report) => node.send(report))
 }
 
