@@ -38,12 +38,13 @@ export function withReports(create: CreateLane, report: (request: CompiledReques
       report({ ...request, ...parts })
       sink.sent(...input)
     }
-    const details = sink.detailsOf?.(1) ?? new ExchangeDetails()
+    const own = new ExchangeDetails()
+    let details = own
     const done: typeof sink.done = (...result) => {
       report(withSentTrace({ ...request, ...parts }, details))
       sink.done(...result)
     }
-    return create(request, options, { ...sink, sent, done, detailsOf: () => details })
+    return create(request, options, { ...sink, sent, done, detailsOf: (n) => (details = sink.detailsOf?.(n) ?? own) })
   }
 }
 
