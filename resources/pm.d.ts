@@ -58,7 +58,7 @@ declare namespace Stampede {
      */
     readonly shared: Shared
     /**
-     * To read and, except for a WebSocket, to change.
+     * To read and to change.
      * @manual code.md#the-request-and-its-body
      */
     readonly request: Request

@@ -64,6 +64,7 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
   'protocols.md#streamed-responses': ['request.stream'],
   'protocols.md#when-an-iteration-ends-expect': ['request.expect'],
   'websocket-steps.md': ['request.close'],
+  'websocket-steps.md#heartbeats': ['request.heartbeat'],
   'websocket-steps.md#socketio': ['request.socketio'],
   'held-connections.md': ['request.hold'],
   'held-connections.md#lost-connections': ['request.maxSilence'],

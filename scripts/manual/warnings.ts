@@ -102,8 +102,8 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'To limit the refusals, add a threshold such as `requests{status:429} < 1%`.',
   ],
   'extra-replies': [
-    'More WebSocket messages matched `expect` than were waited for (`requests.extraReplies`), so broadcasts may have counted as replies.',
-    '[Send a unique value and expect it](websocket-steps.md#replies-and-broadcasts).',
+    'More WebSocket messages matched `expect` than were waited for (`requests.extraReplies`), so broadcasts may have counted as replies. Or no step took them (`requests.unreadMessages`).',
+    '[Send a unique value and expect it](websocket-steps.md#replies-and-broadcasts), or [take every message](websocket-steps.md#waiting-for-messages).',
   ],
   'slow-part': [
     'A transaction or scenario misses a time that the whole run meets, and has no time threshold of its own. Or the steps of the login take longer together than a transaction may.',

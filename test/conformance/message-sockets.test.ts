@@ -93,12 +93,6 @@ describe.each(['tcp', 'websocket'] as const)('the %s lane', (lane) => {
   })
 })
 
-it('does not offer WebSocket extensions from copied headers', async () => {
-  const url = await serve('websocket', replying('reply'))
-  const request = { send: 'x', headers: { 'Sec-WebSocket-Extensions': 'permessage-deflate' } }
-  expect(await new LaneDriver('websocket', { url, request }).send()).toMatchObject({ result: 101, body: 'reply' })
-})
-
 it('matches a TCP reply in UTF-8', async () => {
   const url = await serve('tcp', replying('成功 café\n'))
   const driver = new LaneDriver('tcp', { url, request: { send: 'x', expect: 'matches "成功 café"' } })

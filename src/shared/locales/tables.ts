@@ -40,6 +40,7 @@ export const tableText = {
   },
   'rare.movedUsers': { en: 'Connected users that moved to another node', 'zh-CN': '迁移到其他节点的已连接用户' },
   'rare.unplannedUsers': { en: 'Users beyond preAllocatedVUs', 'zh-CN': '超出 preAllocatedVUs 的用户' },
+  'rare.unreadMessages': { en: 'Matching messages that no step took', 'zh-CN': '匹配但未被步骤取走的消息' },
   'rare.extraReplies': { en: 'Messages that matched after the reply', 'zh-CN': '回复之后仍匹配的消息' },
   'rare.punctualUsers': { en: 'Users in time for pauseUntil', 'zh-CN': '赶上 pauseUntil 的用户' },
   'rare.unsentAtEnd': { en: 'Iterations still waiting to begin at the end', 'zh-CN': '结束时仍在等待开始的迭代' },

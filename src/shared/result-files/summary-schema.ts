@@ -350,6 +350,7 @@ const results = {
     pausesSkipped: count.optional(),
     skippedSteps: count.optional(),
     extraReplies: count.optional(),
+    unreadMessages: count.optional(),
     punctualUsers: count.optional(),
     lateUsers: count.optional(),
     unsentAtEnd: count.optional(),

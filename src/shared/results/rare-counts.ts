@@ -40,6 +40,8 @@ export interface RareCounts {
   unplannedUsers?: number
   /** WebSocket messages that matched `expect` although the request already had its reply. */
   extraReplies?: number
+  /** WebSocket messages that a waiting step would have accepted, but that none took. */
+  unreadMessages?: number
   /** How often users have waited for the moment of a `pauseUntil`, and how often they came after it. */
   punctualUsers?: number
   lateUsers?: number
@@ -74,6 +76,7 @@ export const RARE_COUNT_NAMES = [
   'unplannedUsers',
   'pausesSkipped',
   'extraReplies',
+  'unreadMessages',
   'punctualUsers',
   'lateUsers',
   'unsentAtEnd',

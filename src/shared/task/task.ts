@@ -7,6 +7,7 @@ import type { FlowAction } from './flow-action.ts'
 import type { Translatable } from '../messages/message.ts'
 import type { Problem } from '../errors.ts'
 import type { ScriptSpec } from './script.ts'
+import type { HeartbeatSpec } from './heartbeat.ts'
 import type { SocketIoSpec } from './socket-io.ts'
 import type { MonitorSpec, TracingSpec } from './monitor.ts'
 import type { OwnMetricType } from './metric-types.ts'
@@ -138,6 +139,8 @@ export interface RequestSpec {
   socketio?: SocketIoSpec
   /** In a step over a WebSocket: it is closed after the step. */
   close?: boolean
+  /** In a step over a WebSocket: applies to it from this step on. */
+  heartbeat?: HeartbeatSpec
   /** Over `grpc:` and `grpcs:`: the message as JSON text; default: an empty message. `headers` are sent as metadata. */
   message?: string
   /** For a method that accepts a stream, whose `message` can be a list: the time between two of its messages. */

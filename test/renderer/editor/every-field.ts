@@ -46,6 +46,13 @@ const steps = [
       ],
     },
   },
+  ...[{ send: 'a' }, { sendHex: '0a' }, { sendBase64: 'AAAA' }].map((sent, i) => ({
+    name: `beat ${i}`,
+    request: {
+      url: 'wss://shop.test/beat',
+      heartbeat: { every: '5s', ...sent, expect: 'none', reply: { to: 'contains "b"', ...sent } },
+    },
+  })),
   {
     name: 'say',
     request: { url: 'wss://shop.test/', socketio: { namespace: '/chat', auth: { a: 1 }, emit: 'say', ack: true } },
@@ -65,6 +72,9 @@ const workload = {
     { code: { file: 'sum.js', text: 'console.log(2)' } },
     { take: 'orders', as: 'order', wait: '3s' },
     'parts',
+    'beat 0',
+    'beat 1',
+    'beat 2',
     'say',
     'hear',
   ],

@@ -341,7 +341,7 @@ export function encodedRequest(parts: RequestParts, route: RequestRoute, built: 
   return request
 }
 
-function refuseBadHeader(name: string, value: string): void {
+export function refuseBadHeader(name: string, value: string): void {
   refusePromise(value, `the header ${name}`)
   if (!TOKEN.test(name)) throw new Error(`${JSON.stringify(name)} is no valid name of a header`)
   if (FORBIDDEN_IN_VALUE.test(value)) throw new Error(`the header ${name} contains a line break or a control character`)

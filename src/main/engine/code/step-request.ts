@@ -6,6 +6,7 @@ import { variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import type { AuthSpec, RequestSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { ValueSources } from '../request/variables.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import { LaneFailure } from '../transport/common/failure.ts'
 import type { Flight } from '../iteration/state/flight.ts'
 import type { StepRequests } from '../iteration/step-requests.ts'
 import { withoutCredentials } from '../iteration/targets/step-links.ts'
@@ -13,6 +14,7 @@ import { encodedCall, withJsonBody } from './grpc-request.ts'
 import { escapedTarget, LiveRequest, type BuiltRequest } from './live-request.ts'
 import { piecesOf, piecesOfBuilt, ScriptOrder, type EndedScript, type OutdatedPart } from './outdated-parts.ts'
 import { encodedRequest, withAuthApplied, type RequestRoute } from './request-parts.ts'
+import { messageOfCode, withHandshake } from './socket-request.ts'
 import type { VariableScope } from './variable-scopes.ts'
 
 /** The request of one execution of a step, as code sees and changes it. */
@@ -42,8 +44,9 @@ export interface StepRequestParts {
 const NO_BYTES = Buffer.alloc(0)
 
 export function compileFilledRequest(parts: StepRequestParts): (flight: Flight) => StepRequest {
-  const { headers, form, multipart, upload } = parts.step.request
-  const kind = form ? 'urlencoded' : multipart ? 'formdata' : upload && 'file'
+  const { headers, form, multipart, upload, sendHex, sendBase64 } = parts.step.request
+  const isBinary = (upload ?? sendHex ?? sendBase64) !== undefined
+  const kind = form ? 'urlencoded' : multipart ? 'formdata' : isBinary ? 'file' : undefined
   const hasHost = writtenHeaderName(headers, 'host') !== undefined
   return (flight) => new FilledRequest(parts, flight, kind, hasHost)
 }
@@ -78,6 +81,7 @@ class FilledRequest implements StepRequest, BuiltRequest {
       this.#last = this.#parts.requests.watched(this.#flight)
       this.#last.request = withJsonBody(this.#last.request)
     }
+    if (this.#last.request.message?.payload != null) this.#last.request = this.#withMessage(this.#last.request)
     this.#first ??= this.#last.request
     return this.#last.request
   }
@@ -106,6 +110,7 @@ class FilledRequest implements StepRequest, BuiltRequest {
   finish(): CompiledRequest | null {
     // A parallel step may change the values while this one waits for a connection.
     if (this.#live === null && this.#flight.isMain) return null
+    if (this.#parts.requests.steps[this.#flight.step]!.request.message !== null) return this.#finishMessage()
     // An access token may be new, although the values are the same.
     const fresh = withJsonBody(this.#parts.requests.builtFor(this.#flight))
     const built = this.#last?.request.wire.equals(fresh.wire) === true ? this.#last.request : fresh
@@ -116,9 +121,7 @@ class FilledRequest implements StepRequest, BuiltRequest {
       refuseStaleHash(this.#parts.step.request, built, { ...call, body: call.json! })
       return call
     }
-    // The lane of a WebSocket builds its messages itself.
-    if (parts === null) return built.message === null ? built : null
-    if (built.message !== null) throw new Error('code cannot change the request of a WebSocket; set a variable instead')
+    if (parts === null) return built
     this.kind = this.#live!.kind
     // An environment has moved the URL of the step already.
     const isMoved = parts.url.startsWith(`${originText(built)}/`)
@@ -142,8 +145,32 @@ class FilledRequest implements StepRequest, BuiltRequest {
   responded(sent: () => CompiledRequest): void {
     const { own } = this.#flight
     let request: CompiledRequest | undefined
-    this.#sent = () => (request ??= withJsonBody(own ?? sent()))
+    this.#sent = () => (request ??= withJsonBody(own?.message === null ? own : sent()))
     this.#live = null
+  }
+
+  /** The same object as long as the message stays the same. */
+  #withMessage(request: CompiledRequest): CompiledRequest {
+    let body: Buffer = NO_BYTES
+    try {
+      body = this.#parts.requests.payloadFor(this.#flight.slot)
+    } catch (error) {
+      // A later script may still set the values.
+      if (!(error instanceof LaneFailure)) throw error
+    }
+    return request.body?.equals(body) === true ? request : { ...request, body }
+  }
+
+  #finishMessage(): CompiledRequest {
+    const { requests, step } = this.#parts
+    const built = this.built()
+    const changed = this.#live?.changed() ?? null
+    const written = built.message!
+    const ofCode = this.#live && messageOfCode(built, this.#live, step.request.socketio !== undefined)
+    // Values that give no message throw here, unless code has made one.
+    const message = ofCode ?? { ...written, payload: written.payload && requests.payloadFor(this.#flight.slot) }
+    this.#sent = () => built
+    return { ...withHandshake(built, changed && withAuthApplied(changed)), message }
   }
 }
 

@@ -29,7 +29,6 @@ import { holdsConnections } from '../../../shared/task/steps/hold.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { HoldParts, Holds } from './holds.ts'
 import type { SocketLaneParts, SocketLanes } from './socket-lane.ts'
-import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
 import type { Workload, StepsWorkload } from '../../../shared/task/workload.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */
@@ -117,7 +116,7 @@ export async function createIterationLane(
   if (code !== undefined) toSteps.executesCode = true
   const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
   const holds = await holdsOf({ spec, steps: compiled.steps, flights, sink, seed: 0, ...holding })
-  const sockets = lanes.includes('websocket') ? await socketsOf(spec, { requests, flights, holds: holds! }) : null
+  const sockets = lanes.includes('websocket') ? await socketsOf({ spec, requests, flights, holds: holds! }) : null
   const creators = await Promise.all(
     lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
   )
@@ -150,11 +149,8 @@ export async function createIterationLane(
   })
 }
 
-async function socketsOf(
-  { steps, load }: StepsWorkload,
-  parts: Omit<SocketLaneParts, 'specs' | 'keepsUsers'>,
-): Promise<SocketLanes> {
-  return (await import('./socket-lane.ts')).socketLanes({ ...parts, specs: steps, keepsUsers: keepsUsers(load) })
+async function socketsOf(parts: SocketLaneParts): Promise<SocketLanes> {
+  return (await import('./socket-lane.ts')).socketLanes(parts)
 }
 
 /** Few tasks hold connections, so the code for it is loaded on demand. */

@@ -10,6 +10,8 @@ export interface HeldOwner {
   /** @param ms since the request for the first message, and since the previous message for all others. */
   message(held: HeldConnection, isFirst: boolean, ms: number, now: number): void
   received(bytes: number, now: number): void
+  sent(bytes: number): void
+  unread(): void
   /** @param loss null if its user has closed it. */
   ended(held: HeldConnection, loss: Failure | null, isReported: boolean): void
 }
@@ -25,15 +27,17 @@ export class HeldConnection implements Holder {
   waiter: Flight | null = null
   /** See `Flight`. The user may have other ones by the time of a loss. */
   sentSecrets: Flight['sentSecrets'] | null = null
+  hasMessage = false
   readonly #owner: HeldOwner
   /** Null before it is open, and afterwards. */
   #connection: OpenConnection | null = null
-  #hasMessage = false
   #messageAt = performance.now()
   #silence: HoldPlan['silence'] = null
   #watchedSince = 0
   #longestMs = 0
   #wasSilent = false
+  /** When a wait for the next message last ended in a timeout; 0 if none has. */
+  #missedAt = 0
 
   constructor(owner: HeldOwner, user: VirtualUser, step: number) {
     this.#owner = owner
@@ -47,14 +51,31 @@ export class HeldConnection implements Holder {
   }
 
   message(now: number): void {
-    this.#owner.message(this, !this.#hasMessage, now - this.#messageAt, now)
+    this.#owner.message(this, !this.hasMessage, now - this.#messageAt, now)
     this.#longestMs = Math.max(this.#longestMs, now - this.#messageAt)
-    this.#hasMessage = true
+    this.hasMessage = true
     this.#messageAt = now
+    this.#missedAt = 0
   }
 
   received(bytes: number, now: number): void {
     this.#owner.received(bytes, now)
+  }
+
+  sent(bytes: number): void {
+    this.#owner.sent(bytes)
+  }
+
+  unread(): void {
+    this.#owner.unread()
+  }
+
+  missed(now: number): void {
+    this.#missedAt = now
+  }
+
+  dropMessages(): void {
+    this.#connection?.dropMessages?.()
   }
 
   lost(failure: Failure, isReported = false): void {
@@ -72,9 +93,13 @@ export class HeldConnection implements Holder {
     this.#owner.ended(this, loss, false)
   }
 
-  /** The time since the last message, if it is longer than any wait for a message so far. */
-  unusualSilenceMs(now: number): number | null {
-    return this.#hasMessage && now - this.#messageAt > this.#longestMs ? now - this.#messageAt : null
+  /**
+   * The wait for a message that has not come, if it counts: it has ended in a timeout, or it is the longest so far on a
+   * connection that is listened to.
+   */
+  lastSilenceMs(now: number, isListenedTo: boolean): number | null {
+    if (isListenedTo && this.hasMessage && now - this.#messageAt > this.#longestMs) return now - this.#messageAt
+    return this.#missedAt > 0 ? this.#missedAt - this.#messageAt : null
   }
 
   /** A step that is repeated does not begin the time again. */
@@ -88,6 +113,7 @@ export class HeldConnection implements Holder {
     const silence = this.#silence
     const isSilent = silence !== null && now - Math.max(this.#messageAt, this.#watchedSince) > silence.ms
     if (isSilent && this.#wasSilent) {
+      this.missed(now)
       this.#connection?.lose?.(silence.failure)
       this.close(silence.failure)
     }

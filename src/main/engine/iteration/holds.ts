@@ -24,8 +24,12 @@ export interface HeldCounter {
   lost(step: number, now: number): void
   message(step: number, isFirst: boolean, ms: number, now: number): void
   /** A connection has ended in a silence. Otherwise a feed that stops for good would pass every limit on its gaps. */
-  silence(step: number, ms: number, now: number): void
+  silence(step: number, isFirst: boolean, ms: number, now: number): void
   received(bytes: number, now: number): void
+  /** Bytes that belong to no request. */
+  sent(bytes: number, now: number): void
+  /** A message is dropped that a step would have accepted. */
+  unread(now: number): void
   /** Users close their connections, because another node continues them. */
   moved(users: number, now: number): void
 }
@@ -219,6 +223,14 @@ export class Holds implements HeldOwner {
     for (const held of this.#watched) held.checkSilence(now)
   }
 
+  /** Counts what the open connections would count when they close, which is after the last sample. */
+  countPending(): void {
+    for (const held of this.#open) {
+      held.dropMessages()
+      this.#countSilence(held, this.#parts.timers.now())
+    }
+  }
+
   close(): void {
     for (const flight of this.#waits.keys()) this.#remove(flight)
     for (const held of this.#open) held.close()
@@ -243,6 +255,14 @@ export class Holds implements HeldOwner {
     this.#parts.counter?.received(bytes, now)
   }
 
+  sent(bytes: number): void {
+    this.#parts.counter?.sent(bytes, this.#parts.timers.now())
+  }
+
+  unread(): void {
+    this.#parts.counter?.unread(this.#parts.timers.now())
+  }
+
   ended(held: HeldConnection, loss: Failure | null, isReported: boolean): void {
     const { user, step } = held
     const now = this.#parts.timers.now()
@@ -251,8 +271,7 @@ export class Holds implements HeldOwner {
     user.held = user.held.filter((other) => other !== held)
     user.detach(this.#plans[step])
     this.openCounts[step]!--
-    const silenceMs = this.#plans[step]!.isListenedTo ? held.unusualSilenceMs(now) : null
-    if (silenceMs !== null) this.#parts.counter?.silence(step, silenceMs, now)
+    this.#countSilence(held, now)
     const current = this.#parts.flights[user.slot]?.iteration
     const iteration = current?.user === user && current.isActive ? current : null
     // A server may well end the connections of a user who logs out.
@@ -260,6 +279,11 @@ export class Holds implements HeldOwner {
     this.#parts.counter?.lost(step, now)
     if (!isReported) this.#fail(held, iteration, loss, now)
     user.mustPrepare ||= this.#plans[step]!.lasts
+  }
+
+  #countSilence(held: HeldConnection, now: number): void {
+    const ms = held.lastSilenceMs(now, this.#plans[held.step]!.isListenedTo)
+    if (ms !== null) this.#parts.counter?.silence(held.step, !held.hasMessage, ms, now)
   }
 
   /** @param iteration null if the user is between two. */

@@ -1,24 +1,31 @@
 import { msg } from '../../../shared/messages/en/sockets.ts'
-import type { StepSpec } from '../../../shared/task/task.ts'
+import { findHeader } from '../../../shared/task/request/header-name.ts'
+import type { StepsWorkload } from '../../../shared/task/workload.ts'
 import { originKey, type CompiledRequest } from '../transport/common/compiled-request.ts'
-import { timeoutsOf, type Failure, type LaneFailure, type Timeouts } from '../transport/common/failure.ts'
+import { LaneFailure, timeoutsOf, type Failure, type Timeouts } from '../transport/common/failure.ts'
 import type { Lane, LaneOptions, LaneSink } from '../transport/common/lane.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import { SocketOpener } from '../transport/socket-opener.ts'
+import { Heartbeat, HeartbeatClock } from '../transport/websocket/heartbeat.ts'
 import { UserSocket, type Exchange, type SocketOwner } from '../transport/websocket/user-socket.ts'
 import type { Refusal } from '../transport/websocket/websocket-client.ts'
 import { SWITCHING } from '../transport/websocket/websocket-upgrade.ts'
 import type { Holds } from './holds.ts'
 import type { Flight } from './state/flight.ts'
-import { frameOf, replyTest, socketPlans, type SocketKind, type SocketPlan } from './socket-plans.ts'
+import {
+  outgoingOf,
+  replyTest,
+  socketPlans,
+  type SocketKind,
+  type SocketPlan,
+  type StepMessage,
+} from './socket-plans.ts'
 import type { StepRequests } from './step-requests.ts'
 import type { VirtualUser } from './state/virtual-user.ts'
 
 export interface SocketLaneParts {
-  specs: readonly StepSpec[]
-  /** False if each iteration is a new user. */
-  keepsUsers: boolean
+  spec: StepsWorkload
   requests: StepRequests
   flights: readonly Flight[]
   holds: Pick<Holds, 'holderFor'>
@@ -35,6 +42,7 @@ interface StepExchange extends Exchange {
 }
 
 type StepSocket = UserSocket<StepExchange>
+type Content = Pick<StepMessage, 'payload' | 'binary'>
 
 const PING_CHECK_MS = 1000
 
@@ -73,6 +81,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
   /** In the order of their deadlines. */
   readonly #exchanges = new Set<StepExchange>()
   readonly #open = new Set<StepSocket>()
+  readonly #heartbeats = new HeartbeatClock<StepSocket>()
   /** Of the connection that opened last. Reported together with its handshake, to which the request log adds them. */
   #phases: Parameters<LaneSink['connected']> = [NaN, NaN, NaN]
   #lastAckId = 0
@@ -84,7 +93,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     this.#parts = parts
     this.#options = options
     this.#sink = sink
-    this.#plans = socketPlans(parts.specs, steps, parts.keepsUsers)
+    this.#plans = socketPlans(parts.spec, steps)
     const own = [...this.#plans.values()].filter(({ step }) => originKey(steps[step]!.request) === originKey(target))
     this.#kinds = new Set(own.map(({ kind }) => kind))
     this.#opener = new SocketOpener({ ...target, alpn: ['http/1.1'] }, options, (...phases) => (this.#phases = phases))
@@ -103,14 +112,14 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     if (this.#isClosed) return false
     const flight = this.#parts.flights[slot]!
     const plan = this.#plans.get(flight.step)!
-    const socket = this.#socketFor(flight, plan)
-    const exchange = this.#exchangeOf(flight, plan, socket, dueAt)
-    this.#exchanges.add(exchange)
-    const loss = socket.unreportedLoss
-    socket.unreportedLoss = null
-    if (loss === null) socket.begin(exchange)
-    else
-      setImmediate(() => this.failed(exchange, { ...loss, message: msg('socketStep.lost', { reason: loss.message }) }))
+    try {
+      this.#begin(flight, plan, dueAt)
+    } catch (error) {
+      if (!(error instanceof LaneFailure)) throw error
+      // The values give no message. The step fails on a WebSocket that is never opened.
+      const socket: StepSocket = new UserSocket(this.#parts.requests.steps[plan.step]!.request, plan.kind, this)
+      this.#failSoon(this.#exchangeOf(flight, plan, socket, dueAt, { payload: null, binary: false }), error.failure)
+    }
     return true
   }
 
@@ -120,7 +129,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     for (const kind of this.#kinds) {
       const socket = socketOf(user, kind)
       if (socket === undefined) continue
-      socket.inbox?.clear()
+      socket.inbox?.iterationEnded()
       if (kind.lasts && !socket.isClosed) continue
       user.detach(kind)
       socket.close()
@@ -132,8 +141,9 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
   tick(now: number): void {
     for (const exchange of this.#exchanges) {
       if (exchange.deadline > now) break
-      this.#expire(exchange)
+      this.#expire(exchange, now)
     }
+    this.#heartbeats.tick(now)
     if (now - this.#pingsCheckedAt < PING_CHECK_MS) return
     this.#pingsCheckedAt = now
     for (const socket of this.#open) socket.checkPings(now)
@@ -158,7 +168,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
   replied(exchange: StepExchange, head: Buffer, body: Buffer, status: number = SWITCHING): void {
     if (!this.#exchanges.delete(exchange)) return
     const { dueAt, sentAt, socket, slot, plan } = exchange
-    if (plan.closes && this.#parts.specs[plan.step]!.once === undefined) this.#restoreLater(exchange)
+    if (plan.closes && this.#parts.spec.steps[plan.step]!.once === undefined) this.#restoreLater(exchange)
     const now = performance.now()
     this.#sink.done(dueAt, sentAt, now, now, status, socket.takeReceived(), head, body, slot)
     this.#sink.idle(now)
@@ -181,6 +191,35 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
 
   closed(socket: object): void {
     this.#open.delete(socket as StepSocket)
+    this.#heartbeats.remove(socket as StepSocket)
+  }
+
+  /** Throws LaneFailure before it has changed anything. */
+  #begin(flight: Flight, plan: SocketPlan, dueAt: number): void {
+    const { requests } = this.#parts
+    const { payload, binary } = plan.message
+    requests.enter(flight)
+    const content = flight.own?.message ?? { payload: payload && requests.payloadFor(flight.slot), binary }
+    const heartbeat = plan.heartbeat && new Heartbeat(plan.heartbeat, flight.n)
+    const socket = this.#socketFor(flight, plan)
+    const exchange = this.#exchangeOf(flight, plan, socket, dueAt, content)
+    const loss = socket.unreportedLoss
+    socket.unreportedLoss = null
+    if (loss !== null)
+      return this.#failSoon(exchange, { ...loss, message: msg('socketStep.lost', { reason: loss.message }) })
+    this.#exchanges.add(exchange)
+    if (heartbeat !== undefined) this.#setHeartbeat(socket, heartbeat)
+    socket.begin(exchange)
+  }
+
+  #failSoon(exchange: StepExchange, failure: Failure): void {
+    this.#exchanges.add(exchange)
+    setImmediate(() => this.failed(exchange, failure))
+  }
+
+  #setHeartbeat(socket: StepSocket, heartbeat: Heartbeat): void {
+    socket.setHeartbeat(heartbeat)
+    this.#heartbeats.set(socket, heartbeat.plan.everyMs, performance.now())
   }
 
   /** The user's WebSocket for a step. A new one is opened if there is none, or if its address has changed. */
@@ -190,13 +229,29 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     const isUsable = known !== undefined && !known.isClosed && !opensAnew
     const { requests } = this.#parts
     if (isUsable && (step !== opener || requests.fixedPathFor(flight) === known.request.path)) return known
-    const request = requests.openingFor(flight.slot, opener)
+    const request = this.#openingFor(flight, opener)
     if (isUsable && request.path === known.request.path) return known
     known?.close()
     const socket = new UserSocket(request, kind, this)
     flight.user.attach(kind, socket)
+    if (step !== opener && known?.heartbeat != null) this.#setHeartbeat(socket, known.heartbeat)
     this.#connect(socket, flight)
     return socket
+  }
+
+  /** If a later step opens the WebSocket again, only the headers that its code has set belong to the handshake. */
+  #openingFor(flight: Flight, opener: number): CompiledRequest {
+    const { requests } = this.#parts
+    const { own, step, slot } = flight
+    if (own === null || step === opener) return requests.openingFor(slot, opener)
+    flight.step = opener
+    const built = requests.builtFor(flight)
+    flight.step = step
+    const kept = built.headers.filter(([name]) => findHeader(own.headers, name.toLowerCase()) === undefined)
+    flight.own = { ...built, headers: [...own.headers, ...kept] }
+    const request = requests.openingFor(slot, opener)
+    flight.own = own
+    return request
   }
 
   #connect(socket: StepSocket, flight: Flight): void {
@@ -214,14 +269,14 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     )
   }
 
-  #exchangeOf(flight: Flight, plan: SocketPlan, socket: StepSocket, dueAt: number): StepExchange {
+  #exchangeOf(flight: Flight, plan: SocketPlan, socket: StepSocket, dueAt: number, content: Content): StepExchange {
     const { requests } = this.#parts
     const { slot, n } = flight
     requests.enter(flight)
-    const payload = plan.message.payload === null ? null : requests.payloadFor(slot)
+    const { payload, binary } = content
     const join = this.#joinOf(socket, plan, n)
     const ackId = plan.wantsAck ? ++this.#lastAckId : undefined
-    const message = { payload, sought: plan.soughtFor(n), namespace: join?.namespace, ackId }
+    const message = { payload, binary, sought: plan.soughtFor(n), namespace: join?.namespace, ackId }
     flight.request = { ...socket.request, body: payload }
     // The query often has a token, and later steps do not send it.
     flight.path = plan.step === plan.opener ? socket.request.path : socket.request.path.split('?', 1)[0]!
@@ -234,7 +289,9 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
       sentAt: 0,
       since: flight.iteration.dueAt,
       join,
-      frame: frameOf(plan, message),
+      message: outgoingOf(plan, message),
+      frame: null,
+      listener: plan.listener,
       accepts: replyTest(plan, message),
       closes: plan.closes,
     }
@@ -253,11 +310,13 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     if (plan.kind.lasts) this.#parts.flights[slot]!.user.mustPrepare = true
   }
 
-  #expire(exchange: StepExchange): void {
-    const { socket, frame, plan, sentAt } = exchange
+  #expire(exchange: StepExchange, now: number): void {
+    const { socket, message, plan, sentAt } = exchange
+    const failure = sentAt === 0 ? this.#timeouts.connection : this.#timeouts.response
     // A late reply could be taken for that to the next message. Only acknowledgements say what they answer.
-    if (!socket.abandon(exchange) || plan.closes || (frame !== null && !plan.wantsAck)) socket.close()
-    this.failed(exchange, sentAt === 0 ? this.#timeouts.connection : this.#timeouts.response)
+    if (!socket.abandon(exchange, now) || (message !== null && !plan.wantsAck)) socket.close(undefined, failure)
+    else if (plan.closes) socket.close()
+    this.failed(exchange, failure)
   }
 
   #cancel(exchange: StepExchange): void {

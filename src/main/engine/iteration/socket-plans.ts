@@ -1,4 +1,4 @@
-import type { StepSpec } from '../../../shared/task/task.ts'
+import { stepsIn } from '../../../shared/task/steps/flow.ts'
 import {
   expectationOf,
   isListenedTo,
@@ -6,22 +6,22 @@ import {
   socketUses,
   type SocketUse,
 } from '../../../shared/task/steps/socket-steps.ts'
+import type { StepSpec } from '../../../shared/task/task.ts'
+import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
+import type { StepsWorkload } from '../../../shared/task/workload.ts'
 import type { CompiledMessage } from '../transport/common/compiled-request.ts'
 import { NOTHING } from '../transport/common/message-socket.ts'
-import { isFound, soughtIn, type Sought } from '../transport/common/sought.ts'
+import { isFound, soughtIn, type Expected, type Sought } from '../transport/common/sought.ts'
+import type { Listener } from '../transport/websocket/inbox.ts'
 import { eventPacket, type Incoming, type SocketRequest } from '../transport/websocket/socket-io-session.ts'
-import type { Exchange } from '../transport/websocket/user-socket.ts'
-import { BINARY, PING, TEXT, encodeFrame } from '../transport/websocket/websocket-frames.ts'
+import type { Exchange, SocketTraits } from '../transport/websocket/user-socket.ts'
+import { BINARY, PING, TEXT, type Outgoing } from '../transport/websocket/websocket-frames.ts'
 import type { CompiledStep } from './compile-steps.ts'
 
 /** What all users have in common about one WebSocket. It is also the key under which each user holds its own. */
-export interface SocketKind {
+export interface SocketKind extends SocketTraits {
   /** It is opened by a `once: user` step, and lasts over iterations. */
   lasts: boolean
-  /** The server may close it in an orderly way. That fails only a later step that uses it. */
-  mayEnd: boolean
-  /** A step waits for a message without sending one. */
-  keepsMessages: boolean
 }
 
 /** How a step uses its WebSocket. */
@@ -29,6 +29,8 @@ export interface SocketPlan extends SocketUse {
   kind: SocketKind
   message: CompiledMessage
   socketIo: SocketRequest['socketIo']
+  heartbeat: SocketRequest['heartbeat']
+  listener: Listener | null
   soughtFor: (n: number) => Sought
   /** The step replaces a WebSocket that is still open. */
   opensAnew: boolean
@@ -38,30 +40,32 @@ export interface SocketPlan extends SocketUse {
 }
 
 /** The plans of the steps that use WebSockets, by the index of the step. */
-export function socketPlans(
-  specs: readonly StepSpec[],
-  steps: readonly CompiledStep[],
-  keepsUsers: boolean,
-): Map<number, SocketPlan> {
+export function socketPlans(spec: StepsWorkload, steps: readonly CompiledStep[]): Map<number, SocketPlan> {
+  const specs = spec.steps
   const plans = new Map<number, SocketPlan>()
   const uses = socketUses(specs)
   for (const use of uses) {
     const { request, once } = specs[use.step]!
     const message = steps[use.step]!.request.message!
     const { socketIo }: SocketRequest = steps[use.joiner]!.request
-    const lasts = keepsUsers && once === 'user'
-    const kind = plans.get(use.opener)?.kind ?? {
+    const { heartbeat }: SocketRequest = steps[use.step]!.request
+    const lasts = keepsUsers(spec.load) && once === 'user'
+    const kind: SocketKind = plans.get(use.opener)?.kind ?? {
       lasts,
       mayEnd: !lasts && !isListenedTo(specs, uses, use.opener),
-      keepsMessages: false,
+      isSocketIo: socketIo !== undefined,
+      listeners: [],
     }
     const waits = expectationOf(request) !== 'none'
-    kind.keepsMessages ||= waits && !sendsMessage(request)
+    const listener = listenerOf(spec, use, message)
+    if (listener !== null) kind.listeners.push(listener)
     plans.set(use.step, {
       ...use,
       kind,
       message,
       socketIo,
+      heartbeat,
+      listener,
       soughtFor: soughtIn(message),
       opensAnew: use.step === use.opener && (kind.lasts || (!waits && !sendsMessage(request))),
       closes: request.close === true && request.hold === undefined,
@@ -72,20 +76,59 @@ export function socketPlans(
   return plans
 }
 
+/** Null unless the step can find its message on a WebSocket that is already open. */
+function listenerOf(
+  spec: StepsWorkload,
+  { step, opener }: SocketUse,
+  { expect, soughtFor }: Expected,
+): Listener | null {
+  const { request, once } = spec.steps[step]!
+  const waits = !sendsMessage(request) && expect.answer !== 'none' && expect.answer !== 'pong'
+  if (!waits || (step === opener && (once === 'user' || request.hold !== undefined))) return null
+  const event = request.socketio?.on
+  const sought = soughtFor === undefined ? soughtIn({ expect })(0) : null
+  const wantsAll = once === undefined && request.hold === undefined
+  return {
+    mayAccept: ({ body, isPong, ackId, event: name }) =>
+      isPong !== true && ackId === undefined && (event ?? name) === name && (sought === null || isFound(sought, body)),
+    isFixed: soughtFor === undefined,
+    takesEarlier: wantsAll && !stepsBefore(spec, step).some(mayCauseMessage),
+    wantsAll,
+  }
+}
+
+/** The steps that can precede a step in its iteration. */
+function stepsBefore({ steps, flow, stepOrder }: StepsWorkload, step: number): StepSpec[] {
+  if (stepOrder === 'weighted') return []
+  if (flow === undefined) return steps.slice(0, step).filter(({ once }) => once === undefined)
+  const order = stepsIn(flow)
+  const earlier = order.slice(0, order.indexOf(steps[step]!.name))
+  return steps.filter(({ name }) => earlier.includes(name))
+}
+
+/** A step that waits after such a one measures its effect, which cannot have arrived in an earlier iteration. */
+function mayCauseMessage({ request }: StepSpec): boolean {
+  return sendsMessage(request) ? request.expect !== 'pong' : request.method !== 'GET' && request.method !== 'HEAD'
+}
+
 /** The values of one execution of a step. */
 export interface StepMessage {
   payload: Buffer | null
+  binary: boolean
   sought: Sought
   /** Only with Socket.IO. */
   namespace: string | undefined
   ackId: number | undefined
 }
 
-export function frameOf({ message }: SocketPlan, { payload, namespace, ackId }: StepMessage): Buffer | null {
-  if (message.expect.answer === 'pong') return encodeFrame(PING, payload ?? NOTHING)
+export function outgoingOf(
+  { message }: SocketPlan,
+  { payload, binary, namespace, ackId }: StepMessage,
+): Outgoing | null {
+  if (message.expect.answer === 'pong') return { opcode: PING, payload: payload ?? NOTHING }
   if (payload === null) return null
-  if (namespace !== undefined) return encodeFrame(TEXT, eventPacket(namespace, payload, ackId))
-  return encodeFrame(message.binary ? BINARY : TEXT, payload)
+  if (namespace !== undefined) return { opcode: TEXT, payload: eventPacket(namespace, payload, ackId) }
+  return { opcode: binary ? BINARY : TEXT, payload }
 }
 
 export function replyTest(plan: SocketPlan, { payload, sought, namespace, ackId }: StepMessage): Exchange['accepts'] {

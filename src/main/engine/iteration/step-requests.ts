@@ -185,7 +185,7 @@ export class StepRequests implements RequestSource {
   payloadFor(slot: number): Buffer {
     const flight = this.#enter(slot)
     const { message, source } = this.#stepOf(flight).request
-    return (message?.binary === false ? source?.payloadFor(flight.n) : null) ?? message?.payload ?? Buffer.alloc(0)
+    return source?.payloadFor(flight.n) ?? message?.payload ?? Buffer.alloc(0)
   }
 
   /** The path of the step's request, if it is known without building that. */

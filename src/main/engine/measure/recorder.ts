@@ -75,7 +75,7 @@ export class Recorder implements LaneSink {
   /** Called for each failure; set by the request log. */
   onFailure: ((kind: ErrorKind, message: Text) => void) | null = null
   /** Called before the results of a second are taken. */
-  beforeDrain: (() => void) | null = null
+  beforeDrain: ((isLast: boolean) => void) | null = null
   /** Iterations planned and not yet dropped, completed or cancelled. */
   outstanding = 0
   /** When the last request was sent. */
@@ -362,9 +362,11 @@ export class Recorder implements LaneSink {
   }
 
   /** Returns the results since the last call. */
-  drain(): { tally: Tally; warmup: Tally | null; errorSamples: ErrorSample[]; failure?: ScriptFailure } & WithLog &
+  drain(
+    isLast = false,
+  ): { tally: Tally; warmup: Tally | null; errorSamples: ErrorSample[]; failure?: ScriptFailure } & WithLog &
     WithServers {
-    this.beforeDrain?.()
+    this.beforeDrain?.(isLast)
     this.#drainedRequests = this.requests
     const errorSamples = this.#samples
     this.#samples = []

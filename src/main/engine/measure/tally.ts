@@ -53,6 +53,7 @@ export class LiveTally {
   unplannedUsers = 0
   pausesSkipped = 0
   extraReplies = 0
+  unreadMessages = 0
   punctualUsers = 0
   lateUsers = 0
   unsentAtEnd = 0
@@ -185,7 +186,7 @@ export class LiveTally {
     this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
     this.rateLimits = undefined
     this.punctualUsers = this.lateUsers = this.unsentAtEnd = this.cutShort = 0
-    this.stoppedUsers = 0
+    this.stoppedUsers = this.unreadMessages = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)

@@ -17,6 +17,7 @@ import {
 import { compilePattern } from '../transport/common/pattern.ts'
 import { soughtOf, type Expected } from '../transport/common/sought.ts'
 import { compileLogin } from './challenge-login.ts'
+import { compileHeartbeat } from './compile-heartbeat.ts'
 import { connectionOf } from './destination.ts'
 import { withDrawn } from './drawn-values.ts'
 import { compileGrpc } from './grpc-call.ts'
@@ -67,8 +68,10 @@ export function compileRequest(
   })
   if (protocolOf(spec.request.url) === 'grpc')
     return { ...compileGrpc(spec, sources, leftOut), ...streamOf(spec, sources) }
-  if (spec.request.socketio === undefined) return compileTemplate(spec, sources, leftOut)
-  return compileSocketIo(spec.request, (request) => compileTemplate({ ...spec, request }, sources, leftOut))
+  const compile = (request: RequestSpec): CompiledRequest => compileTemplate({ ...spec, request }, sources, leftOut)
+  return spec.request.socketio === undefined
+    ? withHeartbeat(spec.request, compile)
+    : compileSocketIo(spec.request, compile)
 }
 
 function compileTemplate(spec: Workload, sources: ValueSources, leftOut: readonly (string | null)[]): CompiledRequest {
@@ -259,6 +262,15 @@ function payloadOf({ send, sendBase64, sendHex }: RequestSpec): Buffer | null {
   if (sendHex !== undefined) return Buffer.from(sendHex, 'hex')
   if (sendBase64 !== undefined) return Buffer.from(sendBase64, 'base64')
   return send === undefined ? null : Buffer.from(send, 'utf8')
+}
+
+function withHeartbeat(request: RequestSpec, compile: (request: RequestSpec) => CompiledRequest): SocketRequest {
+  const { heartbeat, method, url } = request
+  if (heartbeat === undefined) return compile(request)
+  return {
+    ...compile(request),
+    heartbeat: compileHeartbeat(heartbeat, (sent) => compile({ method, url, headers: {}, ...sent })),
+  }
 }
 
 /** Compiles a request over Socket.IO as one over a plain WebSocket, whose message is the JSON text of the event. */

@@ -1,4 +1,5 @@
 import { authTexts } from '../../../shared/task/request/auth-texts.ts'
+import { SENT, sentTexts } from '../../../shared/task/heartbeat.ts'
 import { findHeader, writtenHeaderName } from '../../../shared/task/request/header-name.ts'
 import type { RequestSpec, AuthSpec } from '../../../shared/task/task.ts'
 import { templatesOf } from '../../../shared/task/values/template-problems.ts'
@@ -13,6 +14,7 @@ import type { VariableValue } from './random-values.ts'
 import { asJson } from './variable-types.ts'
 import { constantOf, variableValue } from './variables.ts'
 import type { AddedValue, ValueSources } from './variables.ts'
+import { decoderOf } from './message-bytes.ts'
 import { SignedValues } from './signing.ts'
 import { sentLength } from '../transport/common/upload.ts'
 import { uploadsOf } from '../../../shared/task/data/uploads.ts'
@@ -75,7 +77,7 @@ function withTexts(request: RequestSpec, change: (text: string) => string): Requ
         Array.isArray(value) ? value.map(change) : change(value),
       ]),
     )
-  const texts = (['body', 'send', 'message'] as const).flatMap((name) =>
+  const texts = (['body', ...SENT, 'message'] as const).flatMap((name) =>
     request[name] === undefined ? [] : [[name, change(request[name])] as const],
   )
   return {
@@ -143,6 +145,7 @@ export class RequestTemplate implements RequestSource {
   readonly #body: TemplateText | null
   readonly #fixedBody: string
   readonly #payload: TemplateText
+  readonly #decode: (text: string) => Buffer
   /** Null if the request contains no hash. */
   readonly #signed: SignedValues | null
   /** Cached once all headers are known to be constant. */
@@ -187,7 +190,8 @@ export class RequestTemplate implements RequestSource {
         )
       : null
     this.#body = body
-    this.#payload = read(marked.request.send ?? '', (before) => placeInBody('', before))
+    this.#payload = read(sentTexts(marked.request)[0]?.[1] ?? '', (before) => placeInBody('', before))
+    this.#decode = decoderOf(marked.request)
     let into = this.#beforeLength
     const write = (text: string, place: (before: string) => Place): void => void read(text, place, into)
     into.addLiteral(`${fixed.method} `)
@@ -219,7 +223,7 @@ export class RequestTemplate implements RequestSource {
 
   payloadFor(n: number): Buffer {
     this.#signed?.next()
-    return Buffer.from(this.#payload.render(n), 'latin1')
+    return this.#decode(this.#payload.render(n))
   }
 
   /** Empty when there is no body. */

@@ -16,6 +16,7 @@ import { isSecretHeader } from '../../../shared/task/secret-names.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { constantText, type ValueSources } from './variables.ts'
+import { heartbeatTexts } from '../../../shared/task/heartbeat.ts'
 import { socketIoTexts } from '../../../shared/task/socket-io.ts'
 import { fieldsUsed } from '../../../shared/task/values/used-values.ts'
 import { assignedValues } from '../../../shared/task/steps/flow.ts'
@@ -214,7 +215,8 @@ function secretsOfAuth(auth: AuthSpec, constant: (text: string) => string): stri
 }
 
 /** Values in headers, URL and body whose names say that they are secret. */
-function namedIn({ headers, url, form = {}, multipart = [], body, message, send, socketio }: RequestSpec): string[] {
+function namedIn(request: RequestSpec): string[] {
+  const { headers, url, form = {}, multipart = [], body, message, send, socketio, heartbeat } = request
   const fields = Object.entries(headers)
     .filter(([name]) => maskHeader(name, '') === MASK)
     .flatMap(([, value]) => value)
@@ -223,7 +225,8 @@ function namedIn({ headers, url, form = {}, multipart = [], body, message, send,
     ...Object.entries(form).flatMap(([name, value]) => [value].flat().map((one) => [name, one] as const)),
     ...multipart.map(({ name, value = '' }) => [name, value] as const),
   ]
-  const contents = [body ?? message ?? send ?? '', ...socketIoTexts(socketio).map(([, text]) => text)]
+  const ofSocket = [...socketIoTexts(socketio), ...heartbeatTexts(heartbeat)].map(([, text]) => text)
+  const contents = [body ?? message ?? send ?? '', ...ofSocket]
   const inBody = contents.flatMap((text) => secretsInBody(text.slice(0, SEARCHED_CHARACTERS)))
   return [
     ...fields,

@@ -97,6 +97,6 @@ class SignedSource implements RequestSource {
 
   payloadFor(n: number): Buffer {
     const { source, message } = this.#request
-    return (message?.binary === false ? source?.payloadFor(n) : null) ?? message?.payload ?? Buffer.alloc(0)
+    return source?.payloadFor(n) ?? message?.payload ?? Buffer.alloc(0)
   }
 }

@@ -527,7 +527,7 @@ export class ThreadRun {
     const iterationsEndMs = Math.max(0, Math.ceil(Math.min(idleFromMs, Math.max(this.#idleSinceMs, this.#feed.endMs))))
     emit({
       second: this.#second++,
-      ...recorder.drain(),
+      ...recorder.drain(last),
       inFlight,
       queued,
       connections,

@@ -15,6 +15,7 @@ import GrpcTab from './request/GrpcTab.vue'
 import HoldFields from './steps/HoldFields.vue'
 import { isTabInUse } from './draft/in-use.ts'
 import InheritedAuth from './InheritedAuth.vue'
+import HeartbeatFields from './request/HeartbeatFields.vue'
 import MessageTab from './request/MessageTab.vue'
 import ResponseTab from './request/ResponseTab.vue'
 import SocketStep from './request/SocketStep.vue'
@@ -96,6 +97,12 @@ function bodyNote(): string {
 function countOf(entries: readonly unknown[]): string {
   return entries.length === 0 ? '' : String(entries.length)
 }
+
+/** A single request becomes a step with `hold`. Socket.IO has its own heartbeat. */
+const mayBeat = computed(() => {
+  const { protocol, workload, request } = props.draft
+  return protocol === 'websocket' && !request.socketio.isOn && (workload.stepwise || request.heartbeat !== undefined)
+})
 </script>
 
 <template>
@@ -146,6 +153,7 @@ function countOf(entries: readonly unknown[]): string {
         />
         <MessageTab v-else :request="draft.request" :protocol="draft.protocol === 'tcp' ? 'tcp' : 'websocket'" />
         <HoldFields v-if="draft.protocol === 'websocket'" class="held" :form="draft.workload" :step="draft.step" />
+        <HeartbeatFields v-if="mayBeat" class="held" :request="draft.request" />
       </template>
       <template #call>
         <GrpcTab :request="draft.request"><HoldFields :form="draft.workload" :step="draft.step" /></GrpcTab>

@@ -5,6 +5,21 @@ import { common } from './common.ts'
 export const sockets = {
   'warning.extra-replies':
     '{n} more WebSocket messages matched expect than were waited for, so broadcasts may have been taken for replies, and response times may be too short. Send a unique value, and expect it in the reply.',
+  'warning.extra-replies.unread':
+    'No step took {n} WebSocket messages that matched expect, so they were not checked. To take them all, repeat the step without a pause.',
+  'heartbeat.noInterval': 'A heartbeat needs the time between two of them.',
+  'heartbeat.noReply': 'reply needs a message to send.',
+  'heartbeat.example':
+    'For example, write heartbeat: { every: 25s, send: ping, reply: { to: contains ping, send: pong } }.',
+  'heartbeat.expectUnsupported': 'This expectation does not work for a heartbeat.',
+  'heartbeat.expectAlone': 'The heartbeat sends no message that the server could answer.',
+  'heartbeat.anyReply':
+    'The step "{step}" accepts any message, so it could take the answer to a heartbeat for its reply.',
+  'heartbeat.nameAnswer':
+    'Describe that answer in the expect of the heartbeat: contains "pong", echo, or none if there is none.',
+  'heartbeat.socketIo': 'Socket.IO has its own heartbeat, which is always answered.',
+  'message.notHex': 'with its values, sendHex is not hexadecimal with two digits for each byte',
+  'message.notBase64': 'with its values, sendBase64 is not base64',
   'socketStep.anyReply': 'expect is the same for all users, so this step cannot tell its reply from a broadcast.',
   'socketStep.uniqueValue':
     'If the server sends broadcasts, use a variable such as {variable} in the message and in expect.',

@@ -3,6 +3,18 @@ import type { sockets as english } from '../en/sockets.ts'
 export const sockets: Record<keyof typeof english, string> = {
   'warning.extra-replies':
     '符合 expect 的 WebSocket 消息比等待的多 {n} 条，广播可能被当成了回复，响应时间可能偏短。请发送唯一的值，并在 expect 中匹配它。',
+  'warning.extra-replies.unread':
+    '有 {n} 条符合 expect 的 WebSocket 消息未被任何步骤取走，因此未经检查。要全部取走，请不加停顿地重复该步骤。',
+  'heartbeat.noInterval': '心跳需要指定间隔时间。',
+  'heartbeat.noReply': 'reply 需要一条要发送的消息。',
+  'heartbeat.example': '例如：heartbeat: { every: 25s, send: ping, reply: { to: contains ping, send: pong } }。',
+  'heartbeat.expectUnsupported': '这种期望不能用于心跳。',
+  'heartbeat.expectAlone': '心跳没有发送可供服务器应答的消息。',
+  'heartbeat.anyReply': '步骤“{step}”接受任何消息，可能把心跳的应答当成自己的回复。',
+  'heartbeat.nameAnswer': '请在心跳的 expect 中描述该应答：contains "pong"、echo，没有应答则写 none。',
+  'heartbeat.socketIo': 'Socket.IO 自带心跳，且总会得到应答。',
+  'message.notHex': '填入变量后，sendHex 不是十六进制（每字节两位）',
+  'message.notBase64': '填入变量后，sendBase64 不是 base64',
   'socketStep.anyReply': '所有用户的 expect 都相同，此步骤无法区分回复与广播。',
   'socketStep.uniqueValue': '如果服务器会广播，请在消息和 expect 中使用 {variable} 之类的变量。',
   'socketStep.protocol': '步骤须使用 HTTP、WebSocket 或 gRPC。',

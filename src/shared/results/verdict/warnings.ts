@@ -235,11 +235,12 @@ function emptyStreams({ spec, results: { stream, ledger } }: WorkloadInput): Mes
     : msg(`remark.empty.${mode ?? 'grpc'}`)
 }
 
-/** If more messages match than were waited for, it is unknown which of them were the replies. */
+/** If more messages match than were waited for, it is unknown which of them were the replies, or they go unchecked. */
 function manyExtraReplies({ results: { requests, ledger } }: WorkloadInput): Message | null {
-  const { extraReplies = 0 } = requests
-  if (extraReplies <= SIGNIFICANT_SHARE * ledger.completed) return null
-  return socketMsg('warning.extra-replies', { n: count(extraReplies) })
+  const { extraReplies = 0, unreadMessages = 0 } = requests
+  const most = SIGNIFICANT_SHARE * ledger.completed
+  if (extraReplies > most) return socketMsg('warning.extra-replies', { n: count(extraReplies) })
+  return unreadMessages > most ? socketMsg('warning.extra-replies.unread', { n: count(unreadMessages) }) : null
 }
 
 /** The limit for a step's failures if the task has no error threshold. */

@@ -15,6 +15,7 @@ import { namedValues } from './parts/names-schema.ts'
 import { flowProblems } from '../steps/flow-problems.ts'
 import { isSame, plainInput } from '../../plain-input.ts'
 import { protocolOf } from '../protocol.ts'
+import { heartbeatObject, heartbeatProblems, replyObject } from './parts/heartbeat-schema.ts'
 import { holdProblems } from './parts/hold-schema.ts'
 import { protocolProblems } from './rules/protocol-rules.ts'
 import { canonicalRequest, requestObject } from './parts/request-schema.ts'
@@ -130,6 +131,8 @@ const commonKeys: KnownKeys = {
   'steps.embedded': Object.keys(embeddedObject.shape),
   'steps.retry': Object.keys(retryObject.shape),
   'steps.request': Object.keys(requestObject.shape),
+  'steps.request.heartbeat': Object.keys(heartbeatObject.shape),
+  'steps.request.heartbeat.reply': Object.keys(replyObject.shape),
   'steps.request.socketio': Object.keys(socketIoObject.shape),
   transport: Object.keys(transportObject.shape),
   ...codeKeys,
@@ -230,6 +233,7 @@ function inconsistencies(
       ...poolProblems(specs[i]!),
       ...stepProblems(specs[i]!),
       ...holdProblems(specs[i]!),
+      ...heartbeatProblems(specs[i]!),
       ...codeProblems(specs[i]!),
       ...pacingProblems(specs[i]!),
       ...limitUseProblems(specs[i]!),

@@ -13,6 +13,7 @@ import { ofEach } from '../../records.ts'
 import { maskAllValues, masksIn, objectOf, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
 import { maskColumns, maskedColumns, unmaskColumns, withNamedSecrets } from './secret-columns.ts'
+import { mapHeartbeatTexts } from '../heartbeat.ts'
 import { mapSocketIoTexts } from '../socket-io.ts'
 import { baseNameOf } from '../data/uploads.ts'
 import { savedTask } from '../running/saved-task.ts'
@@ -240,7 +241,7 @@ function shareableRequest({ descriptor: _, ...given }: RequestSpec): RequestSpec
 
 /** Masks the values whose names suggest a secret. */
 function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
-  const { url, headers, body, send, socketio, message, form, multipart } = request
+  const { url, headers, body, send, socketio, heartbeat, message, form, multipart } = request
   const maskEach = (fields: RequestSpec['headers'], mask: typeof maskNamed): RequestSpec['headers'] =>
     ofEach(fields, (value, name) =>
       Array.isArray(value) ? value.map((one) => mask(name, one, spares)) : mask(name, value, spares),
@@ -252,6 +253,7 @@ function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
     ...(body === undefined ? {} : { body: maskBody(body, spares) }),
     ...(send === undefined ? {} : { send: maskBody(send, spares) }),
     ...(socketio === undefined ? {} : { socketio: mapSocketIoTexts(socketio, (text) => maskBody(text, spares)) }),
+    ...(heartbeat && { heartbeat: mapHeartbeatTexts(heartbeat, (text) => maskBody(text, spares)) }),
     ...(message === undefined ? {} : { message: maskBody(message, spares) }),
     ...(form === undefined ? {} : { form: maskEach(form, maskNamed) }),
     ...(multipart === undefined

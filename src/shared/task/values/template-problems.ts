@@ -20,6 +20,7 @@ import { protocolOf } from '../protocol.ts'
 import { expressionProblems, expressionVariables, extractedNames } from './expression-variables.ts'
 import { isField } from '../expressions/field-names.ts'
 import { typeNameOf } from '../expressions/value-types.ts'
+import { heartbeatTexts, SENT } from '../heartbeat.ts'
 import { socketIoTexts } from '../socket-io.ts'
 import { rowPathsOf } from '../data/uploads.ts'
 import { blocksIn, countersIn } from '../steps/flow.ts'
@@ -32,10 +33,11 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
   const headers = Object.entries(request.headers).flatMap(([name, value]) =>
     [value].flat().map((text) => ({ path: joinPath('request.headers', name), text })),
   )
-  const contents = (['body', 'send', 'message'] as const).flatMap((name) =>
+  const contents = (['body', ...SENT, 'message'] as const).flatMap((name) =>
     request[name] === undefined ? [] : [{ path: `request.${name}`, text: request[name] }],
   )
   const events = socketIoTexts(request.socketio).map(([name, text]) => ({ path: `request.socketio.${name}`, text }))
+  const beats = heartbeatTexts(request.heartbeat).map(([name, text]) => ({ path: `request.heartbeat.${name}`, text }))
   const fields = Object.entries(request.form ?? {}).flatMap(([name, value]) =>
     [name, value].flat().map((text) => ({ path: joinPath('request.form', name), text })),
   )
@@ -49,6 +51,7 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
     ...headers,
     ...contents,
     ...events,
+    ...beats,
     ...fields,
     ...parts,
     ...rowPathsOf(request),
@@ -302,21 +305,23 @@ function problemsOf(
   known: KnownNames,
   request?: RequestSpec,
 ): Problem[] {
-  return texts.flatMap(({ path, text, takesJson = /^request\.(?:body|message|send)$/.test(path) }) => {
-    const parsed = parseTemplate(text, known)
-    if (!parsed.ok) return [problem(path, parsed.message, parsed.hint)]
-    const signs = (part: string): boolean => variablesIn(parsed.parts).some(({ kind }) => kind === part)
-    const isHttp = request !== undefined && protocolOf(request.url) === 'http'
-    const isHeader = isHttp && /^(?:request\.headers|auth)\b/.test(path)
-    if (signs('body') && !isHeader && !(isHttp && path === 'request.url'))
-      return [problem(path, expressionMsg('digest.bodyPlace'), expressionMsg('digest.nameValues'))]
-    if (signs('path') && !isHeader)
-      return [problem(path, expressionMsg('digest.pathPlace'), expressionMsg('digest.nameValues'))]
-    const has = (how: 'raw' | 'json'): boolean => parsed.parts.some((part) => typeof part === 'object' && how in part)
-    if (has('raw') && path !== 'request.url' && path !== 'request.body')
-      return [problem(path, msg('variable.rawPlace'), msg('variable.rawRemove'))]
-    return has('json') && !takesJson ? [problem(path, msg('variable.jsonPlace'), msg('variable.jsonRemove'))] : []
-  })
+  return texts.flatMap(
+    ({ path, text, takesJson = /^request\.(?:body|message|(?:heartbeat\.(?:reply\.)?)?send)$/.test(path) }) => {
+      const parsed = parseTemplate(text, known)
+      if (!parsed.ok) return [problem(path, parsed.message, parsed.hint)]
+      const signs = (part: string): boolean => variablesIn(parsed.parts).some(({ kind }) => kind === part)
+      const isHttp = request !== undefined && protocolOf(request.url) === 'http'
+      const isHeader = isHttp && /^(?:request\.headers|auth)\b/.test(path)
+      if (signs('body') && !isHeader && !(isHttp && path === 'request.url'))
+        return [problem(path, expressionMsg('digest.bodyPlace'), expressionMsg('digest.nameValues'))]
+      if (signs('path') && !isHeader)
+        return [problem(path, expressionMsg('digest.pathPlace'), expressionMsg('digest.nameValues'))]
+      const has = (how: 'raw' | 'json'): boolean => parsed.parts.some((part) => typeof part === 'object' && how in part)
+      if (has('raw') && path !== 'request.url' && path !== 'request.body')
+        return [problem(path, msg('variable.rawPlace'), msg('variable.rawRemove'))]
+      return has('json') && !takesJson ? [problem(path, msg('variable.jsonPlace'), msg('variable.jsonRemove'))] : []
+    },
+  )
 }
 
 /** The requests that a task can send. */

@@ -7,7 +7,7 @@ import { closing } from '../../../support/closing.ts'
 import { until } from '../../../support/until.ts'
 
 /** One user whose iterations the test starts. The first of its WebSocket steps has `once: user`. */
-async function userWith(...requests: { send: string; close?: true; expect?: string; path?: string }[]) {
+async function userWith(...requests: { send?: string; close?: true; expect?: string; path?: string }[]) {
   const app = closing(await startChatApp())
   const messages: string[] = []
   app.answer = (socket, text) => (messages.push(text), socket.send(text))
@@ -19,7 +19,7 @@ async function userWith(...requests: { send: string; close?: true; expect?: stri
     })),
   })
   const load = compileLoad(spec.load)
-  const { lane, users } = await createRecordedLane(
+  const { lane, users, recorder } = await createRecordedLane(
     { ...spec, steps: spec.steps! },
     {
       load,
@@ -35,6 +35,7 @@ async function userWith(...requests: { send: string; close?: true; expect?: stri
   onTestFinished(() => lane.close())
   return {
     lane,
+    recorder,
     messages,
     iterate: async (isFarEnough = () => lane.inFlight === 0) => {
       lane.send(performance.now())
@@ -67,6 +68,25 @@ it('a user joins again after an iteration has closed its WebSocket', async () =>
   await iterate()
   await iterate()
   expect(messages).toEqual(['join', 'bye', 'join', 'bye'])
+})
+
+it('a WebSocket whose reply times out is lost, and the wait counts as a gap', async () => {
+  const { lane, recorder, messages, iterate } = await userWith({ send: 'join' }, { send: 'say', expect: 'contains no' })
+  await iterate(() => messages.length === 2 && recorder.tallyFor(Infinity).pieces!.chunks === 2)
+  lane.tick(performance.now() + 60_000)
+  const { held, gap } = recorder.tallyFor(Infinity).pieces!.result(1)
+  expect(held).toMatchObject({ lost: 1 })
+  expect(gap.max).toBeGreaterThan(59_000)
+})
+
+it('a wait for the first message that times out counts with its length, although the WebSocket stays open', async () => {
+  const { lane, recorder, iterate } = await userWith({}, { expect: 'any' })
+  await iterate(() => recorder.tallyFor(Infinity).requests === 2)
+  lane.tick(performance.now() + 60_000)
+  lane.holds!.countPending()
+  const { held, firstChunk } = recorder.tallyFor(Infinity).pieces!.result(1)
+  expect(held).toMatchObject({ lost: 0 })
+  expect(firstChunk.max).toBeGreaterThan(59_000)
 })
 
 it('a user joins again after a cancelled step', async () => {

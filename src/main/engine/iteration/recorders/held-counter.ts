@@ -4,7 +4,7 @@ import { protocolOf } from '../../../../shared/task/protocol.ts'
 import type { StepSpec } from '../../../../shared/task/task.ts'
 import type { Recorder } from '../../measure/recorder.ts'
 import type { CompiledStep } from '../compile-steps.ts'
-import type { HeldCounter } from '../holds.ts'
+import type { HeldCounter, Holds } from '../holds.ts'
 
 /** Records held connections with the figures of streams, in the second in which something happens to them. */
 export class RecordedHolds implements HeldCounter {
@@ -38,27 +38,36 @@ export class RecordedHolds implements HeldCounter {
     ;(tally.steps[step]!.pieces ??= new StreamTotal()).recordPiece(isFirst, ms)
   }
 
-  silence(step: number, ms: number, now: number): void {
+  silence(step: number, isFirst: boolean, ms: number, now: number): void {
     const tally = this.#recorder.tallyFor(now)
-    if (this.#isOfRun[step]!) tally.pieces!.recordGap(ms)
-    ;(tally.steps[step]!.pieces ??= new StreamTotal()).recordGap(ms)
+    if (this.#isOfRun[step]!) tally.pieces!.recordWait(isFirst, ms)
+    ;(tally.steps[step]!.pieces ??= new StreamTotal()).recordWait(isFirst, ms)
   }
 
   received(bytes: number, now: number): void {
     this.#recorder.tallyFor(now).bytesReceived += bytes
   }
 
+  sent(bytes: number, now: number): void {
+    this.#recorder.tallyFor(now).bytesSent += bytes
+  }
+
+  unread(now: number): void {
+    this.#recorder.tallyFor(now).unreadMessages++
+  }
+
   moved(users: number, now: number): void {
     this.#recorder.tallyFor(now).movedUsers += users
   }
 
-  /** Adds the open connections to each second. @param counts by step; they change. */
-  watch(counts: readonly number[]): void {
+  /** Adds the open connections to each second, and what they have pending to the last one. */
+  watch(holds: Holds): void {
     const earlier = this.#recorder.beforeDrain
-    this.#recorder.beforeDrain = () => {
-      earlier?.()
+    this.#recorder.beforeDrain = (isLast) => {
+      earlier?.(isLast)
+      if (isLast) holds.countPending()
       const now = performance.now()
-      counts.forEach((open, step) => open > 0 && this.#count(step, 'open', now, open))
+      holds.openCounts.forEach((open, step) => open > 0 && this.#count(step, 'open', now, open))
     }
   }
 

@@ -115,7 +115,7 @@ export async function createRecordedLane(
     waits,
     holding: { seed, counter: held },
   })
-  held?.watch(lane.holds!.openCounts)
+  held?.watch(lane.holds!)
   return {
     lane,
     recorder,

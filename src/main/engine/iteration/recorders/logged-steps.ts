@@ -42,7 +42,7 @@ export function loggedSteps(
         request.iteration = flight.n
         const isMessage = (other ?? step.request).message !== null && request.sentAt > 0 && request.opening === null
         request.method = isMessage ? null : (other ?? step.request).method
-        if (other !== null) request.url = originText(other) + other.path
+        if (other?.message === null) request.url = originText(other) + other.path
         else if (request.sentAt > 0) request.url = origins[flight.step]! + flight.path
         else request.url = step.url || origins[flight.step]! + step.request.path
         if (other !== null || step.request.source !== undefined) request.secrets = secretsOf(flight)

@@ -5,6 +5,8 @@ export interface OpenConnection {
   close(): void
   /** Only for a WebSocket: closes it as lost, which also fails the steps that wait on it. */
   lose?(failure: Failure): void
+  /** Only for a WebSocket: drops the messages that it keeps for later steps. */
+  dropMessages?(): void
 }
 
 /**

@@ -3,9 +3,11 @@ import { msg } from '../../../../shared/messages/en/sockets.ts'
 import type { Failure } from '../common/failure.ts'
 import type { Holder } from '../common/holder.ts'
 import { NOTHING } from '../common/message-socket.ts'
+import type { Heartbeat } from './heartbeat.ts'
+import { Inbox, type Listener, type MessageTest } from './inbox.ts'
 import { SocketIoSession, type Incoming, type SocketRequest } from './socket-io-session.ts'
 import { WebSocketClient, type Refusal } from './websocket-client.ts'
-import { NORMAL, TEXT, encodeFrame } from './websocket-frames.ts'
+import { NORMAL, PING, TEXT, encodeFrame, type Outgoing } from './websocket-frames.ts'
 import { UpgradeTemplate } from './websocket-upgrade.ts'
 
 /** What one step does on a WebSocket. */
@@ -15,9 +17,13 @@ export interface Exchange {
   /** Only with Socket.IO. */
   readonly join: { namespace: string; auth: string } | null
   /** Null: nothing is sent. */
-  readonly frame: Buffer | null
+  readonly message: Outgoing | null
+  /** The message, once it is encoded. */
+  frame: Buffer | null
   /** Recognizes the reply; null: none is expected. */
-  readonly accepts: ((message: Incoming) => boolean) | null
+  readonly accepts: MessageTest | null
+  /** Set if the step may take a message that has arrived before it. */
+  readonly listener: Listener | null
   readonly closes: boolean
 }
 
@@ -31,8 +37,24 @@ export interface SocketOwner<T> {
   closed(socket: object): void
 }
 
-/** A step can close a WebSocket too, so its holder has to be told. */
-export type SocketHolder = Holder & { close(): void }
+export interface SocketHolder extends Holder {
+  /** A step has closed the WebSocket. */
+  close(): void
+  /** Bytes that belong to no request. */
+  sent(bytes: number): void
+  /** A message is dropped that a step would have accepted. */
+  unread(): void
+  /** A wait for a message has ended in a timeout. */
+  missed(now: number): void
+}
+
+/** What the WebSockets of all users have in common, if the same step opens them. */
+export interface SocketTraits {
+  isSocketIo: boolean
+  /** The server may close it in an orderly way. That fails only a later step that uses it. */
+  mayEnd: boolean
+  listeners: Listener[]
+}
 
 /** An exchange waits for the WebSocket or for its namespace. */
 const NOT_STARTED = -1
@@ -48,6 +70,7 @@ export class UserSocket<T extends Exchange> {
   unreportedLoss: Failure | null = null
   /** Null if no step waits without sending. */
   readonly inbox: Inbox | null
+  heartbeat: Heartbeat | null = null
   /** The namespaces of Socket.IO, by the step that names them. */
   readonly joins = new Map<number, Exchange['join']>()
   readonly #owner: SocketOwner<T>
@@ -65,21 +88,19 @@ export class UserSocket<T extends Exchange> {
   /** The last exchange that sent a message and got a reply. */
   #answered: T | null = null
 
-  /** @param kind see `SocketKind`. */
-  constructor(request: SocketRequest, kind: { keepsMessages: boolean; mayEnd: boolean }, owner: SocketOwner<T>) {
+  constructor(request: SocketRequest, kind: SocketTraits, owner: SocketOwner<T>) {
     this.#mayEnd = kind.mayEnd
     this.request = request
     this.#owner = owner
-    this.inbox = kind.keepsMessages ? new Inbox(() => owner.extraReply(this.#answered!.since)) : null
-    this.#session =
-      request.socketIo === undefined
-        ? null
-        : new SocketIoSession({
-            write: (packet) => this.#client!.write(encodeFrame(TEXT, Buffer.from(packet))),
-            joined: () => this.#opened(),
-            received: (message) => this.#received(message),
-            lost: (failure) => this.lose(failure),
-          })
+    this.inbox = kind.listeners.length > 0 ? new Inbox(kind.listeners, this) : null
+    this.#session = !kind.isSocketIo
+      ? null
+      : new SocketIoSession({
+          write: (packet) => this.#client!.write(this.#client!.encode({ opcode: TEXT, payload: Buffer.from(packet) })),
+          joined: () => this.#opened(),
+          received: (message) => this.#received(message),
+          lost: (failure) => this.lose(failure),
+        })
   }
 
   /** Opens the WebSocket on a new connection. @param maxBytes longer messages are cut. */
@@ -88,6 +109,9 @@ export class UserSocket<T extends Exchange> {
     const upgrade = new UpgradeTemplate(this.request).next()
     let bytes = upgrade.wire.length
     for (const exchange of this.#exchanges.keys()) {
+      // The size of a message that may be compressed is counted when it is known.
+      const { message } = exchange
+      if (message !== null && upgrade.deflateOf === null) exchange.frame = encodeFrame(message.opcode, message.payload)
       this.#owner.sent(exchange, bytes + (exchange.frame?.length ?? 0))
       bytes = 0
     }
@@ -105,21 +129,47 @@ export class UserSocket<T extends Exchange> {
 
   begin(exchange: T): void {
     this.#exchanges.set(exchange, NOT_STARTED)
+    if (exchange.message !== null && this.#client?.canEncode === true)
+      exchange.frame = this.#client.encode(exchange.message)
     if (this.#client !== null) this.#owner.sent(exchange, exchange.frame?.length ?? 0)
     if (exchange.join !== null) this.#session!.join(exchange.join.namespace, exchange.join.auth)
     this.#startAll()
   }
 
-  /** Stops waiting for a reply. Returns false if the exchange was still waiting for the WebSocket or its namespace. */
-  abandon(exchange: T): boolean {
+  /** Stops waiting for a reply that is overdue. Returns false if the WebSocket or the namespace was not even open. */
+  abandon(exchange: T, now: number): boolean {
     const hasStarted = this.#exchanges.get(exchange) !== NOT_STARTED
     this.#exchanges.delete(exchange)
-    return hasStarted
+    if (!hasStarted || exchange.accepts === null || exchange.message?.opcode === PING) return hasStarted
+    this.#holder?.missed(now)
+    if (exchange.message === null) this.inbox?.waitTimedOut()
+    return true
   }
 
   /** Returns the bytes received since the last call, with those of messages that were not replies. */
   takeReceived(): number {
     return this.#client?.takeReceived() ?? 0
+  }
+
+  setHeartbeat(heartbeat: Heartbeat): void {
+    if (this.heartbeat !== null) heartbeat.follow(this.heartbeat)
+    this.heartbeat = heartbeat
+  }
+
+  beat(): void {
+    if (this.#head !== null) this.#sendUnwatched(this.heartbeat!.next())
+  }
+
+  dropMessages(): void {
+    this.inbox?.clear()
+  }
+
+  extraReply(): void {
+    this.#owner.extraReply(this.#answered!.since)
+  }
+
+  unread(): void {
+    this.#holder?.unread()
   }
 
   checkPings(now: number): void {
@@ -128,6 +178,7 @@ export class UserSocket<T extends Exchange> {
 
   lose(failure: Failure, refusal?: Refusal): void {
     if (this.isClosed) return
+    this.dropMessages()
     if (this.#exchanges.size === 0) this.unreportedLoss = failure
     const waiting = [...this.#exchanges.keys()]
     this.#exchanges.clear()
@@ -138,15 +189,16 @@ export class UserSocket<T extends Exchange> {
     for (const exchange of waiting) this.#owner.failed(exchange, failure, refusal)
   }
 
-  /** @param closed called after the closing handshake. */
-  close(closed?: () => void): void {
+  /** @param closed called after the closing handshake. @param loss set if it is given up for a failure of a step. */
+  close(closed?: () => void, loss?: Failure): void {
     if (this.isClosed) return
     this.isClosed = true
-    this.inbox?.clear()
+    this.dropMessages()
     this.#session?.leave()
     this.#client?.close(NORMAL, closed)
     this.#owner.closed(this)
-    this.#holder?.close()
+    if (loss === undefined) this.#holder?.close()
+    else this.#holder?.lost(loss, true)
     for (const exchange of this.#exchanges.keys()) setImmediate(() => this.#owner.failed(exchange, CLOSED_BY_STEP))
     this.#exchanges.clear()
   }
@@ -166,15 +218,17 @@ export class UserSocket<T extends Exchange> {
   }
 
   #start(exchange: T, client: WebSocketClient): void {
-    const { frame, accepts, closes, since } = exchange
+    const { message, accepts, listener, closes, since } = exchange
     const finishSoon = (body: Buffer = NOTHING): void => void setImmediate(() => this.#finish(exchange, body))
     this.#exchanges.set(exchange, NOT_WAITING)
-    if (frame !== null) {
+    if (message !== null) {
+      const frame = exchange.frame ?? client.encode(message)
+      if (exchange.frame === null) this.#holder?.sent(frame.length)
       // Messages that have already been read cannot be the reply.
       if (accepts !== null) this.#exchanges.set(exchange, client.reads + 1)
       client.write(frame, accepts === null ? finishSoon : undefined)
     } else if (accepts !== null) {
-      const early = this.inbox?.take(accepts, since) ?? null
+      const early = listener && this.inbox!.take(listener, accepts, since)
       if (early === null) this.#exchanges.set(exchange, 0)
       else finishSoon(early.body)
     } else if (closes) {
@@ -185,16 +239,30 @@ export class UserSocket<T extends Exchange> {
 
   #received(message: Incoming): void {
     const now = performance.now()
-    if (message.isPong !== true) this.#holder?.message(now)
     if (this.#exchanges.size === 0) this.#holder?.received(this.takeReceived(), now)
+    if (this.heartbeat !== null && this.#isOfHeartbeat(message, this.heartbeat)) return
+    if (message.isPong !== true) this.#holder?.message(now)
     for (const [exchange, firstRead] of this.#exchanges) {
       if (firstRead === NOT_STARTED || firstRead > this.#client!.reads || !exchange.accepts!(message)) continue
-      if (exchange.frame !== null) this.#answered = exchange
+      if (exchange.message !== null) this.#answered = exchange
       return this.#finish(exchange, message.body)
     }
     const isExtra = this.#answered?.accepts!(message) === true
-    if (this.inbox !== null) this.inbox.add({ message, at: now, isExtra })
-    else if (isExtra) this.#owner.extraReply(this.#answered!.since)
+    if (this.inbox !== null) this.inbox.add(message, now, isExtra)
+    else if (isExtra) this.extraReply()
+  }
+
+  /** Replies to it if it is the server's. */
+  #isOfHeartbeat(message: Incoming, heartbeat: Heartbeat): boolean {
+    if (heartbeat.takeAnswer(message)) return true
+    const reply = heartbeat.replyTo(message)
+    if (reply !== null) this.#sendUnwatched(reply)
+    return reply !== null
+  }
+
+  #sendUnwatched(message: Outgoing): void {
+    const bytes = this.#client!.sendUnwatched(message)
+    this.#holder?.sent(bytes)
   }
 
   #finish(exchange: T, body: Buffer): void {
@@ -206,55 +274,5 @@ export class UserSocket<T extends Exchange> {
       this.#head = Buffer.from(head.toString('latin1').replace(/^set-cookie:.*\r\n/gim, ''), 'latin1')
     this.#isFirstReply = false
     this.#owner.replied(exchange, head, body)
-  }
-}
-
-const MAX_INBOX_MESSAGES = 1000
-const MAX_INBOX_BYTES = 1_048_576
-
-interface InboxEntry {
-  message: Incoming
-  at: number
-  /** It also matched the last request, which already had its reply. */
-  isExtra: boolean
-}
-
-/** The latest messages that no step has taken. A notification can arrive before the step that waits for it begins. */
-class Inbox {
-  readonly #entries: InboxEntry[] = []
-  readonly #extraReply: () => void
-  #bytes = 0
-
-  /** @param extraReply called for each extra reply that is discarded. */
-  constructor(extraReply: () => void) {
-    this.#extraReply = extraReply
-  }
-
-  add(entry: InboxEntry): void {
-    const entries = this.#entries
-    entries.push(entry)
-    this.#bytes += entry.message.body.length
-    while (entries.length > MAX_INBOX_MESSAGES || (this.#bytes > MAX_INBOX_BYTES && entries.length > 1))
-      this.#discardOldest()
-  }
-
-  /** Removes and returns the oldest accepted message that did not arrive before `since`. */
-  take(accepts: (message: Incoming) => boolean, since: number): Incoming | null {
-    const index = this.#entries.findIndex(({ message, at }) => at >= since && accepts(message))
-    return index < 0 ? null : this.#remove(index).message
-  }
-
-  clear(): void {
-    while (this.#entries.length > 0) this.#discardOldest()
-  }
-
-  #discardOldest(): void {
-    if (this.#remove(0).isExtra) this.#extraReply()
-  }
-
-  #remove(index: number): InboxEntry {
-    const entry = this.#entries.splice(index, 1)[0]!
-    this.#bytes -= entry.message.body.length
-    return entry
   }
 }

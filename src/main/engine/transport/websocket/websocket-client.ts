@@ -3,7 +3,14 @@ import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { describeSocketError, withServerReason, type Failure } from '../common/failure.ts'
 import { statusOf } from '../http1/http1-bytes.ts'
 import { CLOSE, MAX_BACKLOG, NO_STATUS, NORMAL, PONG, PROTOCOL_ERROR } from './websocket-frames.ts'
-import { WebSocketParser, closeName, closePayload, encodeFrame, type MessageHandler } from './websocket-frames.ts'
+import {
+  WebSocketParser,
+  closeName,
+  closePayload,
+  encodeFrame,
+  type MessageHandler,
+  type Outgoing,
+} from './websocket-frames.ts'
 import { splitHead, type Upgrade } from './websocket-upgrade.ts'
 
 /** An HTTP response with an error status instead of the upgrade. */
@@ -61,6 +68,26 @@ export class WebSocketClient implements MessageHandler {
     return this.#counted - before
   }
 
+  /** Whether frames can be encoded. The handshake may still have to decide on their compression. */
+  get canEncode(): boolean {
+    return this.#handshake?.upgrade.deflateOf == null
+  }
+
+  encode({ opcode, payload }: Outgoing): Buffer {
+    return encodeFrame(opcode, payload, this.#parser.deflate)
+  }
+
+  /** Sends a frame for which nobody waits, and returns its size. Such frames would pile up if the server does not read. */
+  sendUnwatched(message: Outgoing): number {
+    if (this.#socket.writableLength > MAX_BACKLOG) {
+      this.#lose({ kind: 'protocol', message: msg('connection.serverDoesNotRead') })
+      return 0
+    }
+    const frame = this.encode(message)
+    this.write(frame)
+    return frame.length
+  }
+
   /** @param written called when the kernel has accepted the frame. */
   write(frame: Buffer, written?: () => void): void {
     if (!this.#isClosed) this.#socket.write(frame, written && ((error) => error == null && written()))
@@ -97,8 +124,7 @@ export class WebSocketClient implements MessageHandler {
   }
 
   onPing(payload: Buffer): void {
-    if (this.#socket.writableLength > MAX_BACKLOG) this.#parser.refuse(msg('connection.serverDoesNotRead'))
-    else this.write(encodeFrame(PONG, payload))
+    this.sendUnwatched({ opcode: PONG, payload })
   }
 
   onPong(payload: Buffer): void {
@@ -138,6 +164,7 @@ export class WebSocketClient implements MessageHandler {
       return null
     }
     this.#handshake = null
+    this.#parser.deflate = handshake.upgrade.deflateOf?.(head) ?? null
     this.#events.opened(head)
     return rest
   }

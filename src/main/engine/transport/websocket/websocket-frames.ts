@@ -2,6 +2,7 @@ import { type Text, english } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { isUtf8 } from 'node:buffer'
 import { randomFillSync } from 'node:crypto'
+import type { MessageDeflate } from './message-deflate.ts'
 
 /** WebSocket frames (RFC 6455 §5). Encodes a client's frames, masked and unfragmented, and parses a server's. */
 
@@ -30,7 +31,18 @@ let nextKey = keys.length
 /** Longer payloads are masked word by word; below this size creating the typed array costs more than it saves. */
 const LONG_PAYLOAD = 256
 
-export function encodeFrame(opcode: number, payload: Uint8Array): Buffer {
+/** The bit RSV1, which marks a compressed message (RFC 7692 §6). */
+const COMPRESSED = 0x40
+
+/** A message or a ping. */
+export interface Outgoing {
+  readonly opcode: number
+  readonly payload: Buffer
+}
+
+/** @param deflate compresses the payload, unless it is that of a control frame. */
+export function encodeFrame(opcode: number, payload: Uint8Array, deflate: MessageDeflate | null = null): Buffer {
+  if (deflate !== null && opcode < CLOSE) return encodeFrame(COMPRESSED | opcode, deflate.deflate(payload))
   const { length } = payload
   const extended = length < 126 ? 0 : length < 65_536 ? 2 : 8
   const headed = 6 + extended
@@ -148,11 +160,13 @@ const CONTROL = 2
 
 /**
  * Parses the frames of a server (RFC 6455 §5) from input that may be cut anywhere, and joins fragments to messages.
- * Holds at most one control frame; content is passed on as it arrives.
+ * Holds at most one control frame; content is passed on as it arrives, unless it is compressed.
  */
 export class WebSocketParser {
   /** Error message; null while there is no error. */
   error: Text | null = null
+  /** Set if the handshake has agreed on it. */
+  deflate: MessageDeflate | null = null
 
   private readonly handler: MessageHandler
   private readonly head = Buffer.allocUnsafe(MAX_HEAD_BYTES)
@@ -163,6 +177,7 @@ export class WebSocketParser {
   private final = false
   /** A message has begun and not ended: only its continuations may follow. */
   private inMessage = false
+  private isCompressed = false
   /** Bytes of the payload that have not arrived yet. */
   private left = 0
   private control: Buffer | null = null
@@ -214,7 +229,10 @@ export class WebSocketParser {
     if (wrong !== null) return this.refuse(wrong)
     this.left = length
     if (this.opcode >= CLOSE) return this.beginControl(length)
-    if (this.opcode !== CONTINUATION) this.handler.onMessage(this.opcode === BINARY)
+    if (this.opcode !== CONTINUATION) {
+      this.isCompressed = (head[0]! & COMPRESSED) !== 0
+      this.handler.onMessage(this.opcode === BINARY)
+    }
     this.inMessage = true
     this.state = CONTENT
     if (length === 0) this.contentOver()
@@ -222,7 +240,8 @@ export class WebSocketParser {
 
   private checkFrame(length: number): Text | null {
     const { head, opcode } = this
-    if ((head[0]! & 0x70) !== 0) return msg('webSocketFailure.reservedBits')
+    const mayBeCompressed = this.deflate !== null && (opcode === TEXT || opcode === BINARY)
+    if ((head[0]! & (mayBeCompressed ? 0x30 : 0x70)) !== 0) return msg('webSocketFailure.reservedBits')
     if ((head[1]! & 0x80) !== 0) return msg('webSocketFailure.masked')
     if (length < 0) return msg('webSocketFailure.frameTooLong')
     if (opcode >= CLOSE) return this.checkControlFrame(length)
@@ -240,7 +259,8 @@ export class WebSocketParser {
   private readContent(bytes: Uint8Array, start: number, end: number): number {
     const next = Math.min(end, start + this.left)
     this.left -= next - start
-    this.handler.onContent(bytes, start, next)
+    if (this.isCompressed) this.error ??= this.deflate!.add(bytes, start, next)
+    else this.handler.onContent(bytes, start, next)
     if (this.left === 0) this.contentOver()
     return next
   }
@@ -249,6 +269,11 @@ export class WebSocketParser {
     this.state = HEAD
     if (!this.final) return
     this.inMessage = false
+    if (this.isCompressed) {
+      const message = this.error ?? this.deflate!.inflate()
+      if (!Buffer.isBuffer(message)) return this.refuse(message)
+      this.handler.onContent(message, 0, message.length)
+    }
     this.handler.onMessageEnd()
   }
 

@@ -174,7 +174,11 @@ class WebSocketConnection extends MessageSocket implements MessageHandler {
     this.lastPayload = this.source?.payloadFor(this.n) ?? this.message.payload ?? NOTHING
     this.matcher?.requestSent(this.lastPayload, this.n)
     if (this.message.payload === null && expect.answer !== 'pong') return 0
-    const frame = encodeFrame(expect.answer === 'pong' ? PING : binary ? BINARY : TEXT, this.lastPayload)
+    const frame = encodeFrame(
+      expect.answer === 'pong' ? PING : binary ? BINARY : TEXT,
+      this.lastPayload,
+      this.parser.deflate,
+    )
     this.socket.write(frame)
     return frame.length
   }
@@ -209,6 +213,7 @@ class WebSocketConnection extends MessageSocket implements MessageHandler {
     this.head = split.head
     const failure = this.upgrade!.judge(this.head)
     if (failure !== null) return this.broken(failure)
+    this.parser.deflate = this.upgrade!.deflateOf?.(this.head) ?? null
     this.upgrade = null
     this.established()
     if (split.rest.length > 0) this.receive(bytes, count, count - split.rest.length)

@@ -5,17 +5,13 @@ import type { CompiledRequest } from '../common/compiled-request.ts'
 import type { Failure } from '../common/failure.ts'
 import { statusText, headerValues } from '../common/response-head.ts'
 import { statusOf } from '../http1/http1-bytes.ts'
+import { MessageDeflate } from './message-deflate.ts'
 
 /** Hashed with the key; the result proves that the server supports WebSockets (RFC 6455 §1.3). */
 const GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
-/** Headers that do not belong in an upgrade request, or that the template writes itself. No extension is supported. */
-const LEFT_OUT = new Set([
-  'connection',
-  'content-length',
-  'sec-websocket-extensions',
-  'sec-websocket-key',
-  'sec-websocket-version',
-])
+/** Headers that do not belong in an upgrade request, or that the template writes itself. */
+const LEFT_OUT = new Set(['connection', 'content-length', 'sec-websocket-key', 'sec-websocket-version'])
+const EXTENSIONS = 'sec-websocket-extensions'
 
 /** The status of the upgrade response, reported for every exchange on a WebSocket. */
 export const SWITCHING = 101
@@ -24,6 +20,8 @@ const MAX_HEAD_BYTES = 16_384
 export interface Upgrade {
   wire: Buffer
   judge: (head: Buffer) => Failure | null
+  /** For a head that has passed. Null if no extension was offered. */
+  deflateOf: ((head: Buffer) => MessageDeflate | null) | null
 }
 
 /** Splits the response to an upgrade after its head. Returns null while the head is incomplete. */
@@ -42,6 +40,7 @@ export class UpgradeTemplate {
   private readonly request: CompiledRequest
   private lines = ''
   private offered: string[] = []
+  private extensions: string[] = []
 
   constructor(request: CompiledRequest) {
     this.request = request
@@ -61,6 +60,7 @@ export class UpgradeTemplate {
     return {
       wire: Buffer.from(`${this.lines}Sec-WebSocket-Key: ${key}\r\n\r\n`, 'utf8'),
       judge: (head) => this.judge(head, accept),
+      deflateOf: this.extensions.length === 0 ? null : (head) => this.deflateIn(head.toString('latin1')),
     }
   }
 
@@ -70,6 +70,11 @@ export class UpgradeTemplate {
     this.offered = own
       .filter(([name]) => name.toLowerCase() === 'sec-websocket-protocol')
       .flatMap(([, value]) => value.split(',').map((one) => one.trim()))
+    this.extensions = own.flatMap(([name, value]) => (name.toLowerCase() === EXTENSIONS ? value : []))
+  }
+
+  private deflateIn(head: string): MessageDeflate | null {
+    return MessageDeflate.agreed(this.extensions, headerValues(head, EXTENSIONS))
   }
 
   private judge(head: Buffer, accept: string): Failure | null {
@@ -86,7 +91,8 @@ export class UpgradeTemplate {
       )
     if (!has('upgrade', 'websocket') || !has('connection', 'upgrade')) return refusal(msg('webSocketFailure.noUpgrade'))
     if (headerValues(text, 'sec-websocket-accept')[0] !== accept) return refusal(msg('webSocketFailure.accept'))
-    if (headerValues(text, 'sec-websocket-extensions').length > 0) return refusal(msg('webSocketFailure.extension'))
+    if (headerValues(text, EXTENSIONS).length > 0 && this.deflateIn(text) === null)
+      return refusal(msg('webSocketFailure.extension'))
     const [chosen] = headerValues(text, 'sec-websocket-protocol')
     return chosen === undefined || this.offered.includes(chosen) ? null : refusal(msg('webSocketFailure.subprotocol'))
   }

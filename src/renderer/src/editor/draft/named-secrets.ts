@@ -10,6 +10,7 @@ import { isSecretParameter } from '../../../../shared/task/secret-names.ts'
 import { secretFieldsIn } from '../../../../shared/task/secrets/secret-fields.ts'
 import type { AuthForm } from '../connection/auth-form.ts'
 import type { Pair } from '../fields/pairs.ts'
+import type { BeatForm } from '../request/heartbeat-form.ts'
 import type { RequestForm } from '../request/request-form.ts'
 import type { ScenarioForm } from '../scenarios/scenario-form.ts'
 import { stepName } from '../steps/flow-form.ts'
@@ -119,7 +120,8 @@ function mapFields(form: TaskForm, change: ChangeField): TaskForm {
 
 function mapRequest(request: RequestForm, at: string[], change: ChangeField): RequestForm {
   const inBody = (text: string, name: string): string => text && change(text, [...at, name], mapBodySecrets)
-  const { url, headers, form, parts, body, send, message, socketio } = request
+  const { url, headers, form, parts, body, send, message, socketio, heartbeat } = request
+  const inBeat = (beat: BeatForm, name: string): BeatForm => ({ ...beat, text: beat.text && inBody(beat.text, name) })
   return {
     ...request,
     url: change(url, [...at, 'url'], mapUrlSecrets),
@@ -130,6 +132,13 @@ function mapRequest(request: RequestForm, at: string[], change: ChangeField): Re
     send: inBody(send, 'send'),
     message: inBody(message, 'message'),
     socketio: { ...socketio, auth: inBody(socketio.auth, 'connect'), emit: inBody(socketio.emit, 'emit') },
+    ...(heartbeat && {
+      heartbeat: {
+        ...heartbeat,
+        message: inBeat(heartbeat.message, 'heartbeat'),
+        reply: inBeat(heartbeat.reply, 'reply'),
+      },
+    }),
   }
 }
 

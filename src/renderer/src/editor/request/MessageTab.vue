@@ -5,13 +5,13 @@ import { useText } from '../../locales/use-text.ts'
 import CodeEditor from '../code/CodeEditor.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
 import ExpectFields from './ExpectFields.vue'
-import { holdOf, sentText, type RequestForm, type SendAs } from './request-form.ts'
+import { SENT_FIELDS } from './heartbeat-form.ts'
+import { holdOf, sentText, type RequestForm } from './request-form.ts'
 
 /** WebSocket and TCP: what an iteration sends, and what ends it. */
 const props = defineProps<{ request: RequestForm; protocol: 'websocket' | 'tcp' }>()
 const { t } = useText()
 const SHOWN = 60
-const PATHS: Record<SendAs, string> = { text: 'request.send', hex: 'request.sendHex', base64: 'request.sendBase64' }
 
 const kinds = computed(() =>
   (['text', 'hex', 'base64'] as const).map((value) => ({ value, label: t(`message.${value}`) })),
@@ -20,7 +20,7 @@ const lineEnds = [
   { value: 'lf' as const, label: 'LF' },
   { value: 'crlf' as const, label: 'CRLF' },
 ]
-const path = computed(() => PATHS[props.request.sendAs])
+const path = computed(() => `request.${SENT_FIELDS[props.request.sendAs]}`)
 /** The text as it is sent, with visible line endings. */
 const preview = computed(() => {
   const { send, sendAs } = props.request

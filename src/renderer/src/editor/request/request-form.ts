@@ -4,6 +4,7 @@ import type { RequestSpec } from '../../../../shared/task/task.ts'
 import { filled } from '../fields/filled.ts'
 import { pairsOf, type Pair } from '../fields/pairs.ts'
 import { defined } from '../../../../shared/records.ts'
+import { heartbeatForm, heartbeatInput, type HeartbeatForm, type SendAs } from './heartbeat-form.ts'
 import { holdInput, type HoldForm } from './hold-form.ts'
 import { socketIoForm, socketIoInput, type SocketIoForm } from './socket-io-form.ts'
 import { addressOf, protocolOfForm, type FormAddress } from './request-protocol.ts'
@@ -33,6 +34,7 @@ export interface RequestForm extends FormAddress, HoldForm {
   socketio: SocketIoForm
   /** The WebSocket is closed after the step. */
   close?: boolean | undefined
+  heartbeat?: HeartbeatForm
   /** HTTP only: the response is read as a stream. */
   stream: '' | 'sse' | 'chunks'
   /** The gRPC message, as JSON. */
@@ -58,8 +60,6 @@ export interface PartRow {
   hasEmptyFilename?: boolean
   contentType: string
 }
-
-export type SendAs = 'text' | 'hex' | 'base64'
 
 export function requestForm(spec: RequestSpec): RequestForm {
   return {
@@ -90,6 +90,7 @@ export function requestForm(spec: RequestSpec): RequestForm {
     expect: spec.expect ?? '',
     socketio: socketIoForm(spec.socketio),
     close: spec.close,
+    ...(spec.heartbeat && { heartbeat: heartbeatForm(spec.heartbeat) }),
     stream: spec.stream ?? '',
     hold: spec.hold,
     maxSilence: spec.maxSilence,
@@ -140,7 +141,10 @@ export function requestInput(form: RequestForm): Record<string, unknown> {
         headers,
         ...(form.socketio.isOn ? { socketio: socketIoInput(form.socketio) } : sentOf(form)),
         ...expect,
-        ...defined<object>({ close: form.close }),
+        ...defined<object>({
+          close: form.close,
+          heartbeat: form.socketio.isOn ? undefined : heartbeatInput(form.heartbeat),
+        }),
         ...holdInput(form),
       }
     case 'tcp':

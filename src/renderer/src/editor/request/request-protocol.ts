@@ -20,6 +20,7 @@ export function addressOf(request: RequestSpec): FormAddress {
   const { url, message, descriptor, send, sendHex, sendBase64, socketio, close, expect, stream, hold } = request
   if (!beginsWithVariable(url) || stream !== undefined) return { url }
   if ((message ?? descriptor) !== undefined) return { url, variableProtocol: 'grpc' }
-  const isSocket = (send ?? sendHex ?? sendBase64 ?? socketio ?? close ?? expect ?? hold) !== undefined
+  const isSocket =
+    (send ?? sendHex ?? sendBase64 ?? socketio ?? close ?? expect ?? hold ?? request.heartbeat) !== undefined
   return isSocket ? { url, variableProtocol: 'websocket' } : { url }
 }

@@ -11,6 +11,7 @@ import { filled } from '../fields/filled.ts'
 import { byName } from '../fields/pairs.ts'
 import type { FlowForm } from './flow-form.ts'
 import { answersFor, expectFields } from '../request/expect-form.ts'
+import { heartbeatInput } from '../request/heartbeat-form.ts'
 import { requestForm, requestInput, responseSource, withProtocol, type RequestForm } from '../request/request-form.ts'
 import { beginsWithVariable } from '../request/request-protocol.ts'
 import { ownAuthForm, ownAuthInput, type AuthForm } from '../connection/auth-form.ts'
@@ -177,5 +178,6 @@ function needsStep(step: StepForm): boolean {
   const { name: _, request: __, checks: ___, ...settings } = stepInput(step, false)
   const { hold, socketio, close } = step.request
   const isNamed = !/^(?:step \d+)?$/.test(step.name.trim())
-  return isNamed || Object.keys(settings).length > 0 || hold !== undefined || socketio.isOn || close === true
+  const staysOpen = (hold ?? heartbeatInput(step.request.heartbeat)) !== undefined
+  return isNamed || Object.keys(settings).length > 0 || staysOpen || socketio.isOn || close === true
 }

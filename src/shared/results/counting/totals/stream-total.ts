@@ -98,10 +98,6 @@ export class StreamTotal implements StreamCounter {
     ;(first ? this.firstChunk : this.gap).record(thousandths(ms))
   }
 
-  recordGap(ms: number): void {
-    this.recordWait(false, ms)
-  }
-
   recordText(first: boolean, ms: number): void {
     this.arrivedTokens = (this.arrivedTokens ?? 0) + 1
     ;(first ? this.firstText : this.textGap).record(thousandths(ms))

@@ -2,18 +2,18 @@ import { msg } from '../../../messages/en/request.ts'
 import { mapText } from '../../../messages/message.ts'
 import { z } from 'zod'
 import { MAX_BODY_BYTES, bodyShape, hasBody } from './body-schema.ts'
-import { formatExpectation, parseExpectation } from '../../expressions/expect.ts'
 import { headerNameProblem, headerValueProblem } from '../../request/header-rules.ts'
 import { didYouMean, nearest, show } from '../../../suggest.ts'
 import { protocolOf } from '../../protocol.ts'
 import { readTaskUrl } from '../../request/target-url.ts'
-import { durationMeta, field, readDuration, refuseAs, type Refuse } from './task-fields.ts'
+import { durationMeta, field, readDuration, type Refuse } from './task-fields.ts'
 import { maskVariables, replaceVariables } from '../../masking.ts'
 import { hasVariables, parseTemplate } from '../../expressions/template-text.ts'
 import type { RequestSpec } from '../../task.ts'
 import { defined, isRecord } from '../../../records.ts'
 import { holdShape } from './hold-schema.ts'
 import { jsonTemplate } from './json-template.ts'
+import { BASE64_META, readBase64, readExpect, readText, sentShape, TOO_LARGE } from './content-fields.ts'
 import { socketShape } from './socket-schema.ts'
 import { linkInHost } from '../../steps/followed-links.ts'
 import { exampleOf, runServerOf, withServer } from '../../request/run-server.ts'
@@ -26,7 +26,6 @@ import { exampleOf, runServerOf, withServer } from '../../request/run-server.ts'
 export const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'HEAD', 'OPTIONS']
 const MAX_HEADERS = 200
 const MAX_HEADER_CHARACTERS = 65_536
-const TOO_LARGE = msg('body.sendSmaller')
 const HEADER_EXAMPLE = msg('header.objectExample')
 
 const HEADER_VALUE = { type: ['string', 'number', 'boolean'] }
@@ -37,7 +36,6 @@ export const HEADERS_META = {
   description: 'Names and values. With a list of values, the header is sent once for each.',
   examples: [{ accept: 'application/json' }],
 }
-const BASE64_META = { type: 'string', contentEncoding: 'base64', pattern: '^[A-Za-z0-9+/\\s]*={0,2}\\s*$' }
 
 type Headers = Record<string, string | string[]>
 
@@ -64,21 +62,7 @@ export const requestObject = z.strictObject({
   }).optional(),
   bodyBase64: field(readBase64('bodyBase64'), { ...BASE64_META, description: 'Binary body, as base64.' }).optional(),
   ...bodyShape,
-  send: field(readText('send'), {
-    type: 'string',
-    description:
-      'With ws:// and tcp://: text that an iteration sends, as UTF-8. Without it, an iteration only opens a connection.',
-  }).optional(),
-  sendBase64: field(readBase64('sendBase64'), {
-    ...BASE64_META,
-    description: 'Instead of send: bytes as base64. Over a WebSocket, they are sent as a binary message.',
-  }).optional(),
-  sendHex: field(readHex, {
-    type: 'string',
-    pattern: '^(0[xX])?[0-9A-Fa-f\\s:]*$',
-    description: 'Instead of send: bytes in hexadecimal, with two digits for each.',
-    examples: ['0d0a'],
-  }).optional(),
+  ...sentShape,
   stream: z
     .enum(['sse', 'chunks'])
     .meta({
@@ -223,53 +207,6 @@ function readHeaderValue(name: string, value: unknown, refuse: Refuse): string |
   }
   const values = (texts as string[]).map((text) => text.replace(/^[ \t]+|[ \t]+$/g, ''))
   return values.length === 1 ? values[0] : values
-}
-
-function readText(name: 'body' | 'send') {
-  const what = name === 'body' ? msg('body.body') : msg('body.sent')
-  return (value: unknown, refuse: Refuse): string | undefined => {
-    if (typeof value !== 'string')
-      return refuse(msg('field.notText', { name: what, value: show(value) }), msg('body.jsonExample', { name }))
-    if (!value.isWellFormed()) return refuse(msg('body.surrogate', { name: what }), msg('body.useBase64', { name }))
-    return new TextEncoder().encode(value).length > MAX_BODY_BYTES
-      ? refuse(msg('body.tooLarge', { name: what }), TOO_LARGE)
-      : value
-  }
-}
-
-function readBase64(name: string) {
-  return (value: unknown, refuse: Refuse): string | undefined => {
-    const text = typeof value === 'string' ? value.replace(/\s+/g, '') : ''
-    if (typeof value !== 'string' || text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text))
-      return refuse(msg('base64.fieldInvalid', { name }), msg('base64.encode'))
-    return text.length * 0.75 > MAX_BODY_BYTES
-      ? refuse(
-          msg('body.tooLarge', {
-            name:
-              name === 'bodyBase64'
-                ? msg('body.body')
-                : name === 'descriptor'
-                  ? msg('body.descriptor')
-                  : msg('body.sent'),
-          }),
-          TOO_LARGE,
-        )
-      : text
-  }
-}
-
-/** Normalizes hexadecimal text: `0D 0a` and `0d:0a` become `0d0a`. */
-function readHex(value: unknown, refuse: Refuse): string | undefined {
-  const text = typeof value === 'string' ? value.replace(/[\s:]+|^0x/gi, '').toLowerCase() : ''
-  if (typeof value !== 'string' || text.length % 2 !== 0 || !/^[0-9a-f]*$/.test(text))
-    return refuse(msg('body.hexInvalid'), msg('body.hexExample'))
-  return text.length / 2 > MAX_BODY_BYTES ? refuse(msg('body.sentTooLarge'), TOO_LARGE) : text
-}
-
-function readExpect(value: unknown, refuse: Refuse): string | undefined {
-  if (typeof value !== 'string') return refuse(msg('expect.notText'), msg('expect.quotedExample'))
-  const parsed = parseExpectation(value)
-  return parsed.ok ? formatExpectation(parsed.expectation) : refuseAs(refuse, parsed.problem)
 }
 
 /** Accepts JSON as text, or as an object or a list from a YAML or JSON file. It may contain variables. */

@@ -10,6 +10,7 @@ import type { SocketIoSpec } from '../../socket-io.ts'
 import type { RequestSpec, TaskSpec } from '../../task.ts'
 import { expectationOf, sendsMessage, socketUses } from '../../steps/socket-steps.ts'
 import { MAX_BODY_BYTES } from './body-schema.ts'
+import { heartbeatField } from './heartbeat-schema.ts'
 import { jsonTemplate } from './json-template.ts'
 import { field, readLine, type Refuse } from './task-fields.ts'
 
@@ -46,12 +47,13 @@ export const socketShape = {
     .meta({ description: 'In a step with ws://: use Socket.IO. Without emit and on, the step only connects.' })
     .optional(),
   close: z.boolean().meta({ description: 'In a step with ws://: close the WebSocket after the step.' }).optional(),
+  heartbeat: heartbeatField,
 }
 
 export function socketProblems(request: RequestSpec, isStep: boolean): Problem[] {
   const given = (...fields: (keyof RequestSpec)[]): string[] => fields.filter((name) => request[name] !== undefined)
   if (!isStep || protocolOf(request.url) !== 'websocket')
-    return given('socketio', 'close').map((name) =>
+    return given('socketio', 'close', 'heartbeat').map((name) =>
       problem(`request.${name}`, msg('socketStep.only', { field: name }), msg('socketStep.useStep')),
     )
   if (request.socketio === undefined) return []
@@ -83,7 +85,7 @@ export function broadcastWarnings({ steps = [], load }: TaskSpec): Problem[] {
     const isOwn =
       request.socketio?.ack === true ||
       ['none', 'pong'].includes(expect) ||
-      hasVariables(expect === 'echo' ? (request.send ?? '') : expect)
+      hasVariables(expect === 'echo' ? (request.send ?? request.sendHex ?? request.sendBase64 ?? '') : expect)
     if (isOwn || !sendsMessage(request) || steps[opener]!.once !== undefined) return []
     const hint = msg('socketStep.uniqueValue', { variable: '{{seq}}' })
     return [problem(`steps[${step}].request.expect`, msg('socketStep.anyReply'), hint)]

@@ -4,6 +4,8 @@ import { problem } from '../../../errors.ts'
 import { authTexts, isChallengeAuth } from '../../request/auth-texts.ts'
 import { parseCheck } from '../../expressions/check.ts'
 import { supportedExpectations, supportsExpectation, parseExpectation } from '../../expressions/expect.ts'
+import { SENT } from '../../heartbeat.ts'
+import { replaceVariables } from '../../masking.ts'
 import { protocolOf } from '../../protocol.ts'
 import { templatesOf } from '../../values/template-problems.ts'
 import { hasVariables, variablesOf } from '../../expressions/template-text.ts'
@@ -16,7 +18,6 @@ import { socketProblems } from '../parts/socket-schema.ts'
 /** Reports fields of a task that have no meaning for the protocol of its URL, each with an alternative. */
 
 const NAMES: Record<Protocol, string> = { http: 'HTTP', websocket: 'WebSocket', tcp: 'TCP', grpc: 'gRPC' }
-const SENT = ['send', 'sendBase64', 'sendHex'] as const
 /** RFC 6455 §5.5. */
 const MAX_PING_BYTES = 125
 const BODIES = ['body', 'bodyBase64', 'bodyFile', 'upload', 'form', 'multipart'] as const
@@ -234,9 +235,9 @@ function expectProblems({ request }: TaskSpec, protocol: Exclude<Protocol, 'http
 
 function sentBytes({ send, sendBase64, sendHex }: RequestSpec): number {
   return sendHex !== undefined
-    ? sendHex.length / 2
+    ? replaceVariables(sendHex, '').replace(/[\s:]/g, '').length / 2
     : sendBase64 !== undefined
-      ? (sendBase64.replace(/=+$/, '').length * 3) / 4
+      ? (replaceVariables(sendBase64, '').replace(/[\s=]/g, '').length * 3) / 4
       : new TextEncoder().encode(send ?? '').length
 }
 
@@ -261,7 +262,7 @@ function tcpProblems(spec: TaskSpec, has: (name: string) => boolean): Problem[] 
 
 /** Without steps, a WebSocket is opened once for many iterations. So only its messages can contain variables. */
 function openingProblems({ request }: TaskSpec): Problem[] {
-  const fixed = templatesOf(request).filter(({ path }) => path !== 'request.send')
+  const fixed = templatesOf(request).filter(({ path }) => !/^request\.(?:send|heartbeat)/.test(path))
   return fixed
     .filter(({ text }) => hasVariables(text))
     .map(({ path }) => problem(path, msg('webSocket.variables'), msg('webSocket.variablesInSend')))

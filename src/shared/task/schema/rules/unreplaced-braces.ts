@@ -15,7 +15,7 @@ import { knownNames } from '../../values/template-problems.ts'
 
 /** The paths of the texts in which variables are replaced. Any other field refuses them, also one that is added later. */
 const REPLACED = [
-  /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|bodyFile|send|message|expect|socketio|form|multipart\[\d+\]\.(?:name|value|file|filename))\b/,
+  /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|bodyFile|(?:heartbeat\.(?:reply\.)?)?send(?:Hex|Base64)?|message|expect|socketio|form|multipart\[\d+\]\.(?:name|value|file|filename))\b/,
   /^(?:steps\[\d+\]\.)?(?:checks|extract|thinkTime|auth(?!\.name))\b/,
   /^(?:headers|draw|code\.variables|transport\.(?:passphrase|certificates))\b|^flow.*\.(?:if|until|while|value|pause)$/,
   /^monitors\[\d+\]\.(?:url|labels|headers|auth|key|series\[\d+\]\.query)\b/,

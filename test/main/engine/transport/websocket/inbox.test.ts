@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest'
+import { HeartbeatClock } from '../../../../../src/main/engine/transport/websocket/heartbeat.ts'
+import { Inbox, type Listener } from '../../../../../src/main/engine/transport/websocket/inbox.ts'
+
+function inboxOf(own: Partial<Listener> = {}) {
+  const listener = { mayAccept: () => true, isFixed: true, takesEarlier: true, wantsAll: true, ...own }
+  const counts = { unread: 0 }
+  const inbox = new Inbox([listener], { extraReply: () => {}, unread: () => counts.unread++ })
+  return {
+    inbox,
+    counts,
+    add: (text: string, at = 0) => inbox.add({ body: Buffer.from(text) }, at, false),
+    take: (since: number, text = '') => inbox.take(listener, ({ body }) => body.includes(text), since)?.body.toString(),
+  }
+}
+
+it('an inbox counts the messages that it has no room for, and keeps only those that a step may take', () => {
+  const { add, take, counts } = inboxOf({ mayAccept: ({ body }) => !body.includes('other') })
+  for (let i = 0; i < 1005; i++) [`${i}`, 'other'].forEach((text) => add(text))
+  expect([counts.unread, take(1)]).toEqual([5, '5'])
+})
+
+it('an inbox does not give the late message of a wait to the next iteration', () => {
+  const { inbox, add, take, counts } = inboxOf()
+  inbox.waitTimedOut()
+  add('late', 1)
+  add('own', 3)
+  expect([take(2), counts.unread]).toEqual(['own', 1])
+})
+
+it('an inbox counts only the messages that match the values of a step', () => {
+  const { inbox, add, take, counts } = inboxOf({ isFixed: false })
+  for (const text of ['for ann', 'for bob', 'for ann']) add(text)
+  take(0, 'ann')
+  inbox.clear()
+  expect(counts.unread).toBe(1)
+})
+
+it('heartbeats keep their interval despite late ticks, and do not pile up in a stall', () => {
+  const times: number[] = []
+  const socket = { beat: () => void times.push(now) }
+  const clock = new HeartbeatClock()
+  let now = 0
+  clock.set(socket, 100, now)
+  clock.set(socket, 100, 50)
+  for (now of [99, 130, 200, 1000, 1050, 1100]) clock.tick(now)
+  clock.remove(socket)
+  clock.tick(2000)
+  expect(times).toEqual([130, 200, 1000, 1100])
+})
