@@ -74,6 +74,7 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
   'connections.md#certificates': ['cert', 'key', 'pfx', 'passphrase', 'certificates', 'cacert', 'insecure'].map(
     (name) => `transport.${name}`,
   ),
+  'connections.md#a-certificate-for-each-user': ['transport.userCertificate'],
   'connections.md#the-number-of-connections': ['load.connections'],
   'connections.md#connections-of-virtual-users': ['transport.connectionScope', 'transport.keepAlive'],
   'connections.md#tls-session-resumption': ['transport.tlsResumption'],

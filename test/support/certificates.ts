@@ -54,6 +54,7 @@ const address = (hex: string) =>
 const LOCAL = [host('localhost'), address('7f000001'), address('1'.padStart(32, '0'))]
 
 let made: Certificates | undefined
+let issuer: Issued
 
 /** Creates the certificates once per process. */
 export function certificates(): Certificates {
@@ -66,8 +67,14 @@ export function certificateWith(keys: NonNullable<Contents['keys']>): Certificat
   return pemOf(issue('other-key', { hosts: LOCAL, issuer: issue('unknown'), keys }))
 }
 
+/** A client certificate with this common name, from the authority of {@link certificates}. */
+export function clientNamed(name: string): Certificate {
+  certificates()
+  return pemOf(issue(name, { issuer, hosts: [host('client.example')] }))
+}
+
 function make(): Certificates {
-  const issuer = issue('ca')
+  issuer = issue('ca')
   const middle = issue('middle', { issuer })
   const signed = (name: string, contents: Contents) => pemOf(issue(name, { issuer, ...contents }))
   return {

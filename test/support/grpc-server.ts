@@ -39,6 +39,8 @@ export interface GrpcServer {
 export interface GrpcServerOptions {
   reflection?: boolean
   certificate?: Certificate
+  /** The authority of the certificates that clients must have. */
+  clientCa?: string
   /** Maximum number of stored requests. */
   remembers?: number
   /** Decides whether a call of Add is accepted. Others fail with UNAUTHENTICATED. */
@@ -78,6 +80,7 @@ function askedTrailers(metadata: Metadata): Metadata {
 export async function startGrpcServer({
   reflection = false,
   certificate,
+  clientCa,
   remembers = 10_000,
   lets = () => true,
 }: GrpcServerOptions = {}): Promise<GrpcServer> {
@@ -149,9 +152,11 @@ export async function startGrpcServer({
   const credentials =
     certificate === undefined
       ? ServerCredentials.createInsecure()
-      : ServerCredentials.createSsl(null, [
-          { private_key: Buffer.from(certificate.key), cert_chain: Buffer.from(certificate.cert) },
-        ])
+      : ServerCredentials.createSsl(
+          clientCa === undefined ? null : Buffer.from(clientCa),
+          [{ private_key: Buffer.from(certificate.key), cert_chain: Buffer.from(certificate.cert) }],
+          clientCa !== undefined,
+        )
   seen.port = await new Promise<number>((resolve, reject) =>
     server.bindAsync('127.0.0.1:0', credentials, (error, port) => (error === null ? resolve(port) : reject(error))),
   )

@@ -3,6 +3,7 @@ import { inputError, problem, type AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/data.ts'
 import { msg as projectMsg } from '../../shared/messages/en/project.ts'
 import type { Text } from '../../shared/messages/message.ts'
+import { isInRow, type CertificatePart } from '../../shared/task/data/certificate-rows.ts'
 import { dataPath } from '../../shared/task/data/data-text.ts'
 import { baseNameOf, MAX_ROW_FILES, type RowPath, rowPathsIn } from '../../shared/task/data/uploads.ts'
 import { MAX_BODY_BYTES } from '../../shared/task/schema/parts/body-schema.ts'
@@ -13,6 +14,8 @@ import { RowTable } from './row-table.ts'
 import { describeUpload } from './upload-files.ts'
 import { resolveWritten } from './written-path.ts'
 
+const MAX_CERTIFICATE_BYTES = 262_144
+
 export interface UploadFolder {
   /** The base of relative paths. */
   folder: string
@@ -21,8 +24,8 @@ export interface UploadFolder {
 }
 
 /**
- * Gives the data of a task the files that its rows name for uploads. Up to 4 MiB become part of the task; the others are
- * read while they are sent. Throws AppError `bad-input`.
+ * Gives the data of a task the files that its rows name for uploads and certificates. Up to 4 MiB of uploads become part
+ * of the task; the others are read when they are needed, so that no task holds a key. Throws AppError `bad-input`.
  * @param from without it, the task must already contain all files.
  */
 export async function withRowFiles(spec: TaskSpec, from?: UploadFolder): Promise<TaskSpec> {
@@ -32,9 +35,10 @@ export async function withRowFiles(spec: TaskSpec, from?: UploadFolder): Promise
     if (data[name] === undefined) continue
     const paths = await pathsIn(name, data[name], templates)
     const files = storedFiles([...paths.keys()], data[name])
-    for (const [path, row] of paths) {
-      if (files.has(path)) continue
-      const file = await readOne(name, { path, row }, from, room)
+    for (const [path, { row, part }] of paths) {
+      if (part === undefined ? files.has(path) : typeof files.get(path) === 'object') continue
+      const named = { path, row }
+      const file = await (part === undefined ? readOne(name, named, from, room) : describeOne(name, part, named, from))
       if (Buffer.isBuffer(file)) room -= file.length
       files.set(path, Buffer.isBuffer(file) ? file.toString('base64') : file)
     }
@@ -43,18 +47,24 @@ export async function withRowFiles(spec: TaskSpec, from?: UploadFolder): Promise
   return spec.data === undefined ? spec : { ...spec, data }
 }
 
-/** Each path with the number of its first row. */
+interface Named {
+  /** The number of the first row with this path. */
+  row: number
+  part: RowPath['part']
+}
+
 async function pathsIn(
   name: string,
   { files: _, ...file }: DataSpec,
   templates: readonly RowPath[],
-): Promise<Map<string, number>> {
+): Promise<Map<string, Named>> {
   const table = new RowTable((await openData({ data: { [name]: file } }))[0]!)
-  const paths = new Map<string, number>()
+  const paths = new Map<string, Named>()
   for (let i = 0; i < table.shared.rows && paths.size <= MAX_ROW_FILES; i++)
     for (const template of templates) {
       const path = template.pathIn(table.row(i), table.shared.columns)
-      if (!paths.has(path)) paths.set(path, i + 1)
+      const { part } = template
+      if (!paths.has(path) && !(part && isInRow(part, path))) paths.set(path, { row: i + 1, part })
     }
   table.close()
   if (paths.size > MAX_ROW_FILES)
@@ -91,6 +101,19 @@ async function readOne(
     .catch(() => null)
   if (file === null) throw refused(name, msg('upload.rowUnreadable', named), msg('data.relativePath', { path }))
   return file
+}
+
+/** A value that does not look like a path is not shown, because it may be a damaged key. */
+async function describeOne(
+  name: string,
+  part: CertificatePart,
+  { path, row }: { path: string; row: number },
+  from: UploadFolder | undefined,
+): Promise<UploadSpec> {
+  const file = await readOne(name, { path, row }, from, -1).catch(() => null)
+  if (file !== null && !Buffer.isBuffer(file) && file.bytes <= MAX_CERTIFICATE_BYTES) return file
+  const value = /^.{1,255}\.\w{1,4}$/.test(path) ? JSON.stringify(path) : '…'
+  throw refused(name, msg('certificate.rowUnreadable', { row, part, value }), msg('certificate.writeInRow'))
 }
 
 function refused(name: string, message: Text, hint: Text): AppError {

@@ -67,7 +67,7 @@ function withRequestsLike(task: Fields, file: Fields): Fields {
     if (inFile['steps'] !== undefined || !Array.isArray(steps) || steps.length !== 1) return part
     const { name = defaultStepName(0), request, ...more } = objectFields(steps[0])
     const isPlain = name === defaultStepName(0) && Object.keys(more).length === 0
-    return isPlain && needsStep(request) ? { ...others, request } : part
+    return isPlain && needsStep(request, [part['transport'], task['transport']]) ? { ...others, request } : part
   })
 }
 

@@ -8,7 +8,7 @@ import { secretLiterals } from '../../shared/task/secrets/code-secrets.ts'
 import { hasSecretColumns, withNamedSecrets } from '../../shared/task/secrets/secret-columns.ts'
 import type { DataSpec, TaskSpec, UploadSpec } from '../../shared/task/task.ts'
 import { mentionsOf } from '../../shared/task/code/code-mentions.ts'
-import { baseNameOf } from '../../shared/task/data/uploads.ts'
+import { baseNameOf, rowPathsIn } from '../../shared/task/data/uploads.ts'
 import { withRowFiles } from '../data/read-row-files.ts'
 import { verifyUploads } from '../data/upload-files.ts'
 import { isReallyWithin } from '../system/real-paths.ts'
@@ -73,6 +73,7 @@ async function withoutRowFiles(place: Place, spec: TaskSpec): Promise<TaskSpec> 
   const complete = await withRowFiles(spec, from).catch(() => null)
   if (complete?.data === undefined) return spec
   const data = { ...complete.data }
+  const withKeys = rowPathsIn(complete).flatMap((one) => (one.part === undefined ? [] : one.data))
   for (const [name, { files = {}, ...rest }] of Object.entries(data)) {
     const kept: NonNullable<DataSpec['files']> = {}
     for (const [named, file] of Object.entries(files)) {
@@ -82,7 +83,7 @@ async function withoutRowFiles(place: Place, spec: TaskSpec): Promise<TaskSpec> 
         const content = Buffer.from(file, 'base64')
         if (changes.accepts(path, content)) changes.add(path, content)
         else kept[named] = file
-      } else if (isFree(root, path)) await copied(changes, file, path)
+      } else if (isFree(root, path)) await copied(changes, file, path, withKeys.includes(name))
       else if (join(root, path) !== file.path) kept[named] = file
     }
     data[name] = Object.keys(kept).length === 0 ? rest : { ...rest, files: kept }

@@ -231,6 +231,15 @@ export interface HostCertificate {
   passphrase?: string
 }
 
+/** Each field has columns of one data file, which give its content or the path of a file. So none is a secret itself. */
+export interface UserCertificate {
+  cert?: string
+  key?: string
+  pfx?: string
+  /** One column, or one variable of `env`. */
+  passphrase?: string
+}
+
 /** How to connect to the target. */
 export interface TransportSpec {
   /** Version of HTTP. `auto`: HTTP/2 if an https server offers it, otherwise HTTP/1.1. */
@@ -270,6 +279,8 @@ export interface TransportSpec {
   passphrase?: string
   /** Client certificates for single hosts. The first that fits replaces `cert`, `key` and `pfx`. */
   certificates?: HostCertificate[]
+  /** Instead of `cert`, `key` and `pfx`: the client certificate in the row of each virtual user. */
+  userCertificate?: UserCertificate
   /** Certificate (PEM) of the authority that signed the certificate of the server. */
   cacert?: string
   /** Host name for the TLS handshake; default: the host of the URL. */
@@ -328,7 +339,7 @@ export interface DataSpec {
   hash?: string
   /** Contents of the file, at most 4 MiB for all data of a task. Larger files travel to the nodes by their hash. */
   content?: string
-  /** The files that its rows name for uploads, by path: in base64, or where each node finds them. */
+  /** The files that its rows name for uploads and certificates, by path: in base64, or where each node finds them. */
   files?: Record<string, string | UploadSpec>
 }
 

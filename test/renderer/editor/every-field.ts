@@ -308,6 +308,21 @@ export const EVERY_FIELD: Record<string, object> = {
   text: { load: { stages: [{ duration: '5s', users: 9 }] }, request: { url: 'tcp://shop.test:1', send: 'PING\r\n' } },
   hex: { load: { users: 2, iterationsPerUser: 3 }, request: { url: 'tcp://shop.test:1', sendHex: '0d0a' } },
   base64: { load, request: { url: 'ws://shop.test/', sendBase64: 'AAAA' } },
+  'certificates of users': {
+    data: { u: { csv: 'u.csv', content: 'a,b\n1,2\n' } },
+    scenarios: {
+      pem: {
+        load,
+        steps: [{ request: { url } }],
+        transport: { userCertificate: { cert: '{{u.a}}', key: '{{u.b}}.key' } },
+      },
+      pfx: {
+        load,
+        steps: [{ request: { url } }],
+        transport: { userCertificate: { pfx: '{{u.a}}', passphrase: '{{u.b}}' } },
+      },
+    },
+  },
   grpc: { load, request: { ...call, message: '[{},{}]', messagePause: '1s' } },
   script: {
     script,

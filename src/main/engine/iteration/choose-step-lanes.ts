@@ -1,6 +1,7 @@
 import { messageOfField, texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { stepTasks } from '../../../shared/task/steps/steps.ts'
+import { withFirstCertificate } from '../request/user-certificates.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import type { LaneChoice, LaneName } from '../transport/common/lane-choice.ts'
 import { compileSteps } from './compile-steps.ts'
@@ -27,7 +28,8 @@ export async function decideStepLanes(spec: StepsWorkload): Promise<StepLanes> {
     if (requests[step]!.host === NO_SERVER && spec.transport.protocol === 'auto')
       return { lane: 'http1', ...texts({ reason: msg('lane.http1RunServer') }) }
     const follow = tasks.some(({ transport }, i) => targets[i] === target && transport.follow)
-    return decideLane({ ...tasks[step]!, transport: { ...spec.transport, follow } }, requests[step]!)
+    const request = await withFirstCertificate(requests[step]!, spec)
+    return decideLane({ ...tasks[step]!, transport: { ...spec.transport, follow } }, request)
   }
   const byTarget = new Map([...new Set(targets)].map((target) => [target, decide(target)]))
   const decided = await Promise.all(targets.map((target) => byTarget.get(target)!))

@@ -18,6 +18,8 @@ import type { IterationOptions } from './lane-parts.ts'
 import type { Flight } from './state/flight.ts'
 import type { IterationSink } from './state/iteration-sink.ts'
 import { StepRequests } from './step-requests.ts'
+import { UserCertificates } from '../request/user-certificates.ts'
+import { CertifiedLane } from './certified-lane.ts'
 import { stepTarget } from './targets/step-target.ts'
 import { MAX_AT_ONCE, type ConnectionScope } from '../../../shared/task/running/connection-scope.ts'
 import { countersIn } from '../../../shared/task/steps/flow.ts'
@@ -39,6 +41,8 @@ export interface PreparedSteps {
   flights: Flight[]
   /** The rows of the iteration that was entered last. */
   data: NonNullable<StepSources['data']>
+  /** Only if each user has a client certificate. */
+  certificates?: UserCertificates | undefined
 }
 
 export interface IterationLaneSettings {
@@ -80,7 +84,8 @@ export function prepareSteps(spec: StepsWorkload, sources: StepSources): Prepare
   }
   const compiled = compileSteps(spec, { ...sources, ...present }, (place) => requests.presentValue(place))
   requests.steps = compiled.steps
-  return { spec, compiled, requests, flights, data: present.data }
+  const certificates = spec.transport.userCertificate && new UserCertificates(spec, sources.data ?? new Map())
+  return { spec, compiled, requests, flights, data: present.data, certificates }
 }
 
 /**
@@ -88,7 +93,7 @@ export function prepareSteps(spec: StepsWorkload, sources: StepSources): Prepare
  * certificate.
  */
 export async function createIterationLane(
-  { spec, compiled: prepared, requests, flights }: PreparedSteps,
+  { spec, compiled: prepared, requests, flights, certificates }: PreparedSteps,
   {
     lanes,
     options,
@@ -113,6 +118,7 @@ export async function createIterationLane(
   const perUser = connectionScope === 'shared' ? Math.max(files, maxParallel(compiled, maxAtOnce)) : Infinity
   const toSteps = laneOptions(options, compiled, pausesUsers ? { perUser } : { targets })
   if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => flights[slot]!.user.connections
+  if (certificates !== undefined) toSteps.certifiedFor = (tls, slot) => certificates.certified(tls, flights[slot]!.n)
   if (code !== undefined) toSteps.executesCode = true
   const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
   const holds = await holdsOf({ spec, steps: compiled.steps, flights, sink, seed: 0, ...holding })
@@ -125,7 +131,7 @@ export async function createIterationLane(
     files > 0 || compiled.follow || code !== undefined || findsServers(spec) ? await loadHttpLanes() : null
   // Code can give any request a login.
   const logsIn = code !== undefined || compiled.steps.some(({ request }) => request.login !== undefined)
-  const create = laneCreator(requests, logsIn ? await loadChallengeLane() : null)
+  const create = laneCreator({ requests, flights, certificates }, logsIn ? await loadChallengeLane() : null)
   return new IterationLane({
     compiled,
     flights,
@@ -161,11 +167,18 @@ async function holdsOf(parts: Omit<HoldParts, 'timers'>): Promise<Holds | undefi
 
 /** @param withLogin creates the lanes of requests that have a login, instead of `usual`. */
 function laneCreator(
-  source: StepRequests,
+  { requests: source, flights, certificates }: Pick<PreparedSteps, 'requests' | 'flights' | 'certificates'>,
   withLogin: CreateLane | null,
 ): (usual: CreateLane, ...parts: Parameters<CreateLane>) => Lane {
-  return (usual, request, options, sink) =>
-    (request.login === undefined ? usual : withLogin!)({ ...request, source }, options, sink)
+  return (usual, request, options, sink) => {
+    const createLane = (tls: CompiledRequest['tls']): Lane =>
+      (request.login === undefined ? usual : withLogin!)({ ...request, tls, source }, options, sink)
+    const { tls, message } = request
+    // Each WebSocket belongs to one user anyway.
+    return certificates === undefined || tls?.isOfUser !== true || message !== null
+      ? createLane(tls)
+      : new CertifiedLane({ certificates, tls, sink, flights, createLane })
+  }
 }
 
 /** Links, servers from values and the requests of code use the lanes of redirects. They reach no further host unless one is allowed. */

@@ -256,7 +256,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
 
   #connect(socket: StepSocket, flight: Flight): void {
     const holder = this.#parts.holds.holderFor(flight)
-    this.#opener.open().then(
+    this.#opener.openFor(flight.slot).then(
       (connection) => {
         if (this.#options.maySend?.(performance.now()) === false)
           for (const exchange of this.#exchanges) if (exchange.socket === socket) this.#cancel(exchange)

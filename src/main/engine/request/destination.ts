@@ -57,7 +57,7 @@ export function withHostCertificate(
 ): Tls {
   const found = certificateFor(certificates, host, port)
   if (found === undefined) return tls
-  const [{ pfx: _, passphrase: __, ...others }, { host: ___, ...own }] = [tls, found]
+  const [{ pfx: _, passphrase: __, isOfUser: ___, ...others }, { host: _host, ...own }] = [tls, found]
   return { ...others, cert: undefined, key: undefined, ...own }
 }
 
@@ -72,6 +72,7 @@ function tlsOf({ transport, vars = {}, env = {} }: Workload, host: string): NonN
     ...trustOf(transport),
     cert: transport.cert,
     key: transport.key,
+    ...(transport.userCertificate && { isOfUser: true }),
     ...(transport.pfx === undefined ? {} : { pfx: transport.pfx }),
     ...(transport.passphrase === undefined
       ? {}

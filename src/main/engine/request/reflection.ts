@@ -24,6 +24,7 @@ import { exchangeOnce } from '../transport/exchange-once.ts'
 import { loadLane } from '../transport/load-lane.ts'
 import { withDrawn } from './drawn-values.ts'
 import { metadataOf, frameOf } from './grpc-call.ts'
+import { withFirstCertificate } from './user-certificates.ts'
 import { cursorsOf, type ValueSources } from './variables.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
 
@@ -148,7 +149,7 @@ async function fetchFiles(
   body: Buffer,
 ): Promise<Buffer[] | null> {
   const timeoutMs = Math.min(parseDuration(spec.transport.timeout) ?? LONGEST_MS, LONGEST_MS)
-  const request = { ...frameOf(spec, {}), headers, path: method, body, grpc: CALL }
+  const request = await withFirstCertificate({ ...frameOf(spec, {}), headers, path: method, body, grpc: CALL }, spec)
   const outcome = await exchangeOnce(await loadLane('grpc'), request, {
     timeoutMs,
     keepAlive: false,

@@ -11,6 +11,8 @@ import { setAwakeTimeout } from '../../system/awake-clock.ts'
 
 const TOO_LATE: Failure = { kind: 'connect-timeout', message: msg('connection.notInTime') }
 
+type OpenerOptions = Pick<LaneOptions, 'timeoutMs' | 'mayReach' | 'mayStillReach' | 'forbidden' | 'certifiedFor'>
+
 /** A call of {@link SocketOpener.open} that has no socket yet. */
 interface Caller {
   resolve: (socket: Socket) => void
@@ -24,20 +26,20 @@ interface Caller {
  */
 export class SocketOpener implements ConnectorOwner {
   readonly #connector: Connector
-  readonly #timeoutMs: number
+  readonly #destination: Destination
+  readonly #options: OpenerOptions
   readonly #connected: LaneSink['connected']
   /** Oldest first. The oldest caller gets the next socket that opens. */
   readonly #callers = new Set<Caller>()
   /** The connections that are being opened, each with the timer for its timeout. */
   readonly #attempts = new Map<Attempt, NodeJS.Timeout>()
+  /** Each opens one socket with the certificate of a user. */
+  readonly #ofUsers = new Set<SocketOpener>()
 
-  constructor(
-    destination: Destination,
-    options: Pick<LaneOptions, 'timeoutMs' | 'mayReach' | 'mayStillReach' | 'forbidden'>,
-    connected: LaneSink['connected'] = () => {},
-  ) {
+  constructor(destination: Destination, options: OpenerOptions, connected: LaneSink['connected'] = () => {}) {
     this.#connector = new Connector(this, destination, { ...options, connectsPerTurn: Infinity })
-    this.#timeoutMs = options.timeoutMs
+    this.#destination = destination
+    this.#options = options
     this.#connected = connected
   }
 
@@ -47,7 +49,7 @@ export class SocketOpener implements ConnectorOwner {
       const caller: Caller = {
         resolve,
         reject,
-        timer: setAwakeTimeout(() => this.#fail(caller, TOO_LATE), this.#timeoutMs),
+        timer: setAwakeTimeout(() => this.#fail(caller, TOO_LATE), this.#options.timeoutMs),
       }
       this.#callers.add(caller)
       this.mayOpen()
@@ -56,9 +58,24 @@ export class SocketOpener implements ConnectorOwner {
     })
   }
 
+  /** Like {@link open}, with the certificate of the user of iteration `n` if users have their own. */
+  async openFor(n: number): Promise<Socket> {
+    const [{ tls }, { certifiedFor }] = [this.#destination, this.#options]
+    if (tls?.isOfUser !== true || certifiedFor === undefined) return this.open()
+    const own = new SocketOpener({ ...this.#destination, tls: certifiedFor(tls, n) }, this.#options, this.#connected)
+    this.#ofUsers.add(own)
+    try {
+      return await own.open()
+    } finally {
+      this.#ofUsers.delete(own)
+      own.close()
+    }
+  }
+
   /** Rejects all pending calls of {@link open}. Sockets that were already returned are not closed. */
   close(): void {
     this.#connector.close()
+    for (const own of this.#ofUsers) own.close()
     for (const attempt of this.#attempts.keys()) {
       this.#forget(attempt)
       attempt.destroy()

@@ -118,7 +118,9 @@ export async function certificatesOf(
   problems: Problem[],
 ): Promise<Fields> {
   const given: Fields = {
-    ...(cert === undefined ? {} : { ...(await clientCertificate(cert)), certificates: undefined }),
+    ...(cert === undefined
+      ? {}
+      : { ...(await clientCertificate(cert)), certificates: undefined, userCertificate: undefined }),
     ...(key === undefined ? {} : { key: (await readBytes(key, '--key')).toString('utf8') }),
     ...(cacert === undefined ? {} : { cacert: pemOf(await readBytes(cacert, '--cacert')) }),
   }

@@ -165,6 +165,12 @@ export const requestText = {
   'transport.caNone': { en: 'system certificates', 'zh-CN': '使用系统证书' },
   'transport.cert': { en: 'Client certificate', 'zh-CN': '客户端证书' },
   'transport.certNone': { en: 'none', 'zh-CN': '无' },
+  'transport.userCertificate': { en: 'A certificate for each user', 'zh-CN': '每个用户一份证书' },
+  'transport.userCertificateNote': {
+    en: 'Name columns of a data file. They hold PEM text, PKCS#12 as base64, or the paths of files in the project.',
+    'zh-CN': '请填写数据文件的列，其中为 PEM 文本、base64 形式的 PKCS#12，或项目中文件的路径。',
+  },
+  'transport.ofUser': { en: '{field} of each user', 'zh-CN': '每个用户的{field}' },
   'transport.key': { en: 'Private key', 'zh-CN': '私钥' },
   'transport.pfx': { en: 'Or both as .pfx/.p12', 'zh-CN': '或二者合一（.pfx/.p12）' },
   'transport.passphrase': { en: 'Key passphrase', 'zh-CN': '私钥口令' },

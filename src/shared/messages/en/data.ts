@@ -89,11 +89,16 @@ export const data = {
   'upload.notHere': 'The file to upload, {path}, is missing on this machine or has different content.',
   'upload.pathInvalid': 'The variables in the path of an upload must be columns of one data file.',
   'upload.pathExample': 'Example: {example}',
-  'upload.tooMany': 'The rows name more than {most} different files to upload.',
-  'upload.fewerFiles': 'Use fewer files. For a new name in each request, put a variable into "filename".',
+  'upload.tooMany': 'The rows name more than {most} different files.',
+  'upload.fewerFiles':
+    'Use fewer files. For a new name in each request, put a variable into "filename". Certificates can be written into the rows.',
   'upload.rowUnreadable': 'Row {row} names the upload "{path}", which is not a readable file.',
   'upload.rowNotAdded': 'Row {row} names the upload "{path}", which is not part of the task.',
   'upload.addFiles': 'Add the files on the Data tab, or keep the task and the files in a project folder.',
+  'certificate.rowUnreadable':
+    'Row {row} has {value} as its {part}, which is neither a part of a certificate nor a readable file with one.',
+  'certificate.writeInRow':
+    'Write PEM text into the row, or PKCS#12 as base64, or a path from the task file. In the app, that file must be in the project folder.',
   'upload.tooLarge': 'The files to upload that are stored in the task exceed 4 MiB.',
   'upload.useFolder': 'Remove them, and put them beside the task file or into its project folder.',
   'upload.invalid': 'upload needs the path, the size and the hash of a file.',

@@ -98,6 +98,8 @@ export const lanes = {
   'tls.passphraseWrong': 'The passphrase for the key of the client certificate is wrong.',
   'tls.checkPassphrase': 'Check {ways}',
   'tls.keyWrong': 'The key does not belong to the client certificate.',
+  'tls.ofUser': 'the client certificate in the row of the user cannot be used: {problem}',
+  'tls.notInRow': '{part} is neither in the row nor in a file of the task',
   'tls.giveMatchingKey': 'Give the private key of this certificate.',
   'tls.groupMissing': 'The TLS library of this installation ({library}) lacks the key exchange {group}.',
   'tls.groupsAvailable': 'In transport.keyExchange or --key-exchange, use only {groups}.',

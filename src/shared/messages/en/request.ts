@@ -251,6 +251,15 @@ export const request = {
   'proxy.addressInvalid': 'The proxy {address} is not a valid address.',
   'tls.noVariable': 'This field cannot be a variable.',
   'tls.forAllHosts': 'To keep the key out of the task, write certificates: {example} instead, or use {flag} FILE.',
+  'userCertificate.noColumn': 'This field must name a column of a data file.',
+  'userCertificate.twoFiles': 'The columns of a certificate must be in one data file.',
+  'userCertificate.example':
+    'Use columns such as cert and key of the data users. Each holds PEM text or the path of a file.',
+  'userCertificate.script': 'The users of a script cannot have their own certificates.',
+  'userCertificate.conflict':
+    'This does not work with userCertificate, which gives each user its own certificate and connections.',
+  'userCertificate.writeThere':
+    'For a certificate from the row of each user, write it under transport.userCertificate.',
   'tls.pastePem': 'Paste the text of the .pem file, not its path.',
   'tls.pemTooLarge': 'The PEM text is larger than 256 KiB.',
   'tls.pfxEncode': 'Give the file as base64: base64 -w0 client.pfx',

@@ -93,6 +93,8 @@ export const lanes: Record<keyof typeof english, string> = {
   'tls.passphraseWrong': '口令无法解开客户端证书的私钥。',
   'tls.checkPassphrase': '请检查{ways}',
   'tls.keyWrong': '私钥与客户端证书不匹配。',
+  'tls.ofUser': '用户数据行中的客户端证书无法使用：{problem}',
+  'tls.notInRow': '{part} 既不在数据行中，也不在任务的文件中',
   'tls.giveMatchingKey': '请给出与证书对应的私钥。',
   'tls.groupMissing': '当前安装所用的 TLS 库（{library}）不支持密钥交换 {group}。',
   'tls.groupsAvailable': '在 transport.keyExchange 或 --key-exchange 中只能使用 {groups}。',

@@ -4,7 +4,7 @@ interface ConnectionFlag {
   /** As `--help` shows it. A flag without `<argument>` is a switch. */
   flags: string
   text: string
-  field: Exclude<keyof TransportSpec, 'certificates'>
+  field: Exclude<keyof TransportSpec, 'certificates' | 'userCertificate'>
   /** What a switch writes into its field, if that is not `true`. */
   sets?: string | false
   /** The default of the field, which a command leaves out. */

@@ -1,5 +1,6 @@
 import { DRAWN, parseTemplate, variablesOf } from '../expressions/template-text.ts'
 import type { RequestSpec, TaskSpec, UploadSpec } from '../task.ts'
+import { CERTIFICATE_PARTS, type CertificatePart } from './certificate-rows.ts'
 import type { Workload } from '../workload.ts'
 import { taskAndScenarios } from '../parts.ts'
 
@@ -26,6 +27,8 @@ export function rowPathsOf({ bodyFile, multipart = [] }: RequestSpec): { path: s
 
 export interface RowPath {
   data: string
+  /** Set if it names a part of a client certificate instead of an upload. */
+  part?: CertificatePart
   pathIn(row: readonly string[], columns: readonly string[]): string
 }
 
@@ -51,6 +54,7 @@ export function baseNameOf(path: string): string {
 interface Requests {
   request?: RequestSpec
   steps?: readonly { request: RequestSpec }[]
+  transport?: Partial<TaskSpec['transport']>
 }
 
 /** The large files that the request or the steps of a task send, and those that its process may read for others. */
@@ -69,10 +73,19 @@ export function uploadsOf(
     )
 }
 
-/** The paths of uploads that depend on a row, in a task and its scenarios. */
+/** The paths of uploads and certificates that depend on a row, in a task and its scenarios. */
 export function rowPathsIn(task: Requests & Pick<TaskSpec, 'scenarios'>): RowPath[] {
-  return taskAndScenarios(task)
+  const parts = taskAndScenarios(task)
+  const ofUploads = parts
     .flatMap((part): readonly Requests[] => part.steps ?? [part])
     .flatMap(({ request }) => (request === undefined ? [] : rowPathsOf(request)))
     .flatMap(({ text }) => parseRowPath(text) ?? [])
+  return [...ofUploads, ...parts.flatMap(({ transport }) => certificatePaths(transport))]
+}
+
+export function certificatePaths(transport: Requests['transport']): Required<RowPath>[] {
+  return CERTIFICATE_PARTS.flatMap((part) => {
+    const path = parseRowPath(transport?.userCertificate?.[part] ?? '')
+    return path === null ? [] : { ...path, part }
+  })
 }

@@ -41,8 +41,9 @@ export function knownUrl(url: string): string | null {
   return isHostKnown ? withServer(url, server.replace(/:\d*$/, '')) : null
 }
 
-/** Only steps can change their server or hold a connection. @param request as written. */
-export function needsStep(request: unknown): boolean {
+/** Only steps can change their server, hold a connection, or have the certificate of a user. All is as written. */
+export function needsStep(request: unknown, transports: readonly unknown[]): boolean {
+  if (isRecord(request) && transports.some((one) => isRecord(one) && one['userCertificate'] !== undefined)) return true
   const { url, hold } = isRecord(request) ? request : {}
   return hold !== undefined || (typeof url === 'string' && runServerOf(url.trim()) !== null)
 }
@@ -51,7 +52,8 @@ export function needsStep(request: unknown): boolean {
 export function withNeededSteps(task: unknown): unknown {
   return mapWrittenParts(task, (part) => {
     const { request, ...rest } = part
-    return part['steps'] === undefined && needsStep(request) ? { ...rest, steps: [{ request }] } : part
+    const transports = [part['transport'], isRecord(task) ? task['transport'] : undefined]
+    return part['steps'] === undefined && needsStep(request, transports) ? { ...rest, steps: [{ request }] } : part
   })
 }
 

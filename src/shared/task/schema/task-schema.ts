@@ -16,6 +16,7 @@ import { flowProblems } from '../steps/flow-problems.ts'
 import { isSame, plainInput } from '../../plain-input.ts'
 import { protocolOf } from '../protocol.ts'
 import { heartbeatObject, heartbeatProblems, replyObject } from './parts/heartbeat-schema.ts'
+import { userCertificateProblems } from './parts/user-certificate-schema.ts'
 import { holdProblems } from './parts/hold-schema.ts'
 import { protocolProblems } from './rules/protocol-rules.ts'
 import { canonicalRequest, requestObject } from './parts/request-schema.ts'
@@ -234,6 +235,7 @@ function inconsistencies(
       ...stepProblems(specs[i]!),
       ...holdProblems(specs[i]!),
       ...heartbeatProblems(specs[i]!),
+      ...userCertificateProblems(specs[i]!),
       ...codeProblems(specs[i]!),
       ...pacingProblems(specs[i]!),
       ...limitUseProblems(specs[i]!),

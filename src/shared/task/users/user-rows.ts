@@ -1,5 +1,6 @@
 import { drawnPerUser, drawTemplates } from '../draw.ts'
 import { DRAWN, variablesOf, type Variable } from '../expressions/template-text.ts'
+import { certificateData } from '../data/certificate-rows.ts'
 import { isClosed, mostWrittenUsers } from '../load/load.ts'
 import type { DataSpec, LoadSpec, TaskSpec } from '../task.ts'
 import { dataUsed } from '../stored/large-texts.ts'
@@ -48,10 +49,11 @@ export function rowsOfUsers(workloads: readonly TaskSpec[], name: string): numbe
 }
 
 /**
- * Whether a step of the login reads a data file, or a value that each user draws once.
+ * Whether a step of the login reads a data file, or a value that each user draws once. A certificate is a login too.
  * @param usedIn by default, what its code may read counts too.
  */
 export function isReadAtLogin(spec: TaskSpec, name: string, usedIn = variablesUsed): boolean {
+  if (certificateData(spec.transport).includes(name)) return true
   const ofUser = drawnPerUser(spec.draw).map((column): Variable => ({ kind: 'data', data: DRAWN, column }))
   if (spec.steps !== undefined && leadToFile(ofUser, spec, name)) return true
   const { draw: _, steps = [], ...task } = spec

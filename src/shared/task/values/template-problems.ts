@@ -22,6 +22,7 @@ import { isField } from '../expressions/field-names.ts'
 import { typeNameOf } from '../expressions/value-types.ts'
 import { heartbeatTexts, SENT } from '../heartbeat.ts'
 import { socketIoTexts } from '../socket-io.ts'
+import { certificateTexts } from '../data/certificate-rows.ts'
 import { rowPathsOf } from '../data/uploads.ts'
 import { blocksIn, countersIn } from '../steps/flow.ts'
 import { loopData } from '../steps/loop-rows.ts'
@@ -62,7 +63,7 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
 export function variablesUsed(
   spec: Pick<TaskSpec, 'request' | 'steps' | 'draw'> &
     Pick<StepSpec, 'auth'> &
-    Pick<Partial<TaskSpec>, 'scenarios' | 'checks' | 'flow' | 'headers' | 'code' | 'data'> &
+    Pick<Partial<TaskSpec>, 'scenarios' | 'checks' | 'flow' | 'headers' | 'code' | 'data' | 'transport'> &
     Pick<Scripted, 'onlyReached'>,
 ): Variable[] {
   const workloads = taskAndScenarios(spec)
@@ -76,7 +77,7 @@ export function variablesUsed(
 export function variablesNamed(spec: Parameters<typeof variablesUsed>[0]): Variable[] {
   const workloads = taskAndScenarios(spec)
   return workloads
-    .flatMap(({ request, steps, auth, headers = {}, draw, flow }) => [
+    .flatMap(({ request, steps, auth, headers = {}, draw, flow, transport }) => [
       ...(request === undefined ? [] : requestsOf({ request, ...(steps === undefined ? {} : { steps }) })).flatMap(
         templatesOf,
       ),
@@ -84,6 +85,7 @@ export function variablesNamed(spec: Parameters<typeof variablesUsed>[0]): Varia
       ...authTexts(auth),
       ...(steps ?? []).flatMap((step) => authTexts(step.auth)),
       ...drawTexts(draw),
+      ...certificateTexts(transport),
       ...Object.values(headers)
         .flat()
         .map((text) => ({ text })),
@@ -227,6 +229,7 @@ export function templateProblems(spec: TaskSpec): Problem[] {
     ...actionProblems(spec, known),
     ...passphraseProblems(spec.transport, known),
     ...certificateProblems(spec.transport, known),
+    ...problemsOf(certificateTexts(spec.transport), known),
   ]
 }
 

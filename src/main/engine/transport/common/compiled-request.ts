@@ -29,6 +29,8 @@ export interface CompiledRequest {
     key: string | undefined
     pfx?: string
     passphrase?: string
+    /** Each virtual user has its own certificate, which is filled in for its connections. */
+    isOfUser?: true
     keyExchange?: TransportSpec['keyExchange']
     limits?: TlsLimits
   } | null
@@ -67,6 +69,8 @@ export interface CompiledRequest {
   /** What is exchanged over a WebSocket or a TCP connection; null for HTTP. */
   message: CompiledMessage | null
 }
+
+export type TlsSettings = NonNullable<CompiledRequest['tls']>
 
 /** Authentication that is computed from each request. */
 export interface Signer {

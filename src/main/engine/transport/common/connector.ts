@@ -33,6 +33,9 @@ const TCP_LIMIT_MS = 1_000
 /** Limit of the connections that are opened only to use more source addresses, which can be a whole network. */
 const MAX_SPREAD_SOURCES = 64
 
+/** A user with a certificate has connectors of its own, which must not all begin with the first address. */
+let userConnectors = 0
+
 /**
  * Opens connections: chooses the address, limits how many are opened per turn, and pauses after failures. Throws
  * AppError `bad-input` for an unusable certificate.
@@ -63,6 +66,7 @@ export class Connector {
     this.budget = new ConnectBudget(options.connectsPerTurn)
     this.resolver = new Resolver(route.addresses ?? route.host, (error) => this.resolved(error), {
       ...(maxAgeOf(options) === Infinity ? {} : { freshMs: RENEWED_NAME_MS }),
+      ...(destination.tls?.isOfUser && { firstTurn: userConnectors++ }),
       ...(needsPermission(destination, options)
         ? { guard: (find) => checkPermission(destination, options, find) }
         : {}),

@@ -3,6 +3,7 @@ import type { Text } from '../../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../../shared/errors.ts'
 import type { Resolve } from '../../../../shared/task/request/allowed-hosts.ts'
 import type { AnsweredChallenge } from './answered-challenge.ts'
+import type { TlsSettings } from './compiled-request.ts'
 import type { LaneFailure } from './failure.ts'
 import type { GrpcOutcome } from './response-reader.ts'
 import type { UserConnections } from './user-connections.ts'
@@ -161,6 +162,8 @@ export interface LaneOptions {
    * its user, unless `maxConnections` is too low for all users. By default all iterations share the connections.
    */
   connectionsOf?: ((n: number) => UserConnections) | undefined
+  /** Adds the certificate of the user of iteration `n`, for a lane that all users share. Throws LaneFailure. */
+  certifiedFor?: ((tls: TlsSettings, n: number) => TlsSettings) | undefined
   /** The task's settings, for all that has no option here. A lane reads what it needs once, when it is created. */
   transport?: Partial<Omit<TransportSpec, 'timeout' | 'keepAlive'>>
   /** HTTP/2 and gRPC: limit of concurrent requests on a connection. */

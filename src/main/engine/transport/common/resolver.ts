@@ -27,6 +27,8 @@ export interface ResolverOptions {
    * are used until the next lookup has finished.
    */
   freshMs?: number
+  /** With which address to begin; counted around. */
+  firstTurn?: number
 }
 
 export type Lookup = (host: string, done: (error: NodeJS.ErrnoException | null, addresses: string[]) => void) => void
@@ -67,7 +69,7 @@ export class Resolver {
   /** Duration of the last lookup, until {@link consumeLookupMs} returns it. */
   private lookupMs = NaN
   private addresses: Address[] = []
-  private turn = 0
+  private turn: number
   private pending = false
   private wasFound = false
   private freshUntil = 0
@@ -88,10 +90,11 @@ export class Resolver {
   constructor(
     host: string | readonly string[],
     ready: (failure: NodeJS.ErrnoException | null) => void,
-    { lookup = systemLookup, guard, now = () => performance.now(), freshMs }: ResolverOptions = {},
+    { lookup = systemLookup, guard, now = () => performance.now(), freshMs, firstTurn = 0 }: ResolverOptions = {},
   ) {
     this.host = typeof host === 'string' ? host : ''
     this.ready = ready
+    this.turn = firstTurn
     this.lookup = lookup
     this.guard = guard
     this.now = now

@@ -3,7 +3,7 @@ import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type Tls from 'node:tls'
 import { AppError } from '../../../../shared/errors.ts'
 import { MAX_CERTIFICATES } from '../../../../shared/task/request/host-certificates.ts'
-import { authorities, loadTls } from '../../../system/tls.ts'
+import { authorities, loadTls, trustSystemAuthorities } from '../../../system/tls.ts'
 import type { CompiledRequest } from './compiled-request.ts'
 import { offerOf } from './tls-offer.ts'
 
@@ -20,7 +20,7 @@ const MAX_RECENT = 3 + MAX_CERTIFICATES
  * Throws AppError `bad-input` if a certificate, a key or a key exchange cannot be used.
  */
 export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): Tls.SecureContext {
-  const { ca, cert, key, pfx, passphrase, keyExchange, limits, rejectUnauthorized = true } = trust ?? {}
+  const { ca, cert, key, pfx, passphrase, keyExchange, limits, isOfUser, rejectUnauthorized = true } = trust ?? {}
   const own = {
     ...(cert === undefined ? {} : { cert }),
     ...(key === undefined ? {} : { key }),
@@ -29,7 +29,8 @@ export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): T
   const settings = JSON.stringify([ca, cert, key, pfx, passphrase, rejectUnauthorized, keyExchange, limits])
   const cached = recent.get(settings)
   if (cached !== undefined) return cached
-  const trusted = trustOf(ca, rejectUnauthorized, cert !== undefined || pfx !== undefined)
+  const hasCertificate = cert !== undefined || pfx !== undefined
+  const trusted = isOfUser && ca === undefined ? sharedTrust() : trustOf(ca, rejectUnauthorized, hasCertificate)
   const offer = offerOf(keyExchange, limits)
   try {
     const context = contextWith({ ...trusted, ...own, ...offer }, passphrase)
@@ -55,6 +56,12 @@ function contextWith(options: Tls.SecureContextOptions, passphrase: string | und
       throw error
     }
   }
+}
+
+/** With a list of its own, the context of each user would parse all authorities again. */
+function sharedTrust(): Tls.SecureContextOptions {
+  trustSystemAuthorities()
+  return {}
 }
 
 function trustOf(ca: string | undefined, verifies: boolean, hasCertificate: boolean): Tls.SecureContextOptions {

@@ -11,6 +11,7 @@ import TextField from '../fields/TextField.vue'
 import HostCertificates from './HostCertificates.vue'
 import ListField from './ListField.vue'
 import PemField from './PemField.vue'
+import UserCertificate from './UserCertificate.vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
 
@@ -181,6 +182,7 @@ function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
       <LabelledControl beside :label="t('transport.passphrase')">
         <SecretField v-model="passphrase" hide-label path="transport.passphrase" :label="t('transport.passphrase')" />
       </LabelledControl>
+      <UserCertificate v-model="transport.userCertificate" />
       <HostCertificates v-model="transport.certificates" />
       <LabelledControl beside :label="t('transport.sni')">
         <TextField

@@ -9,6 +9,8 @@ import { formatConnectTo, formatResolve, parseConnectTo, parseResolve, type Pars
 import { defined, isRecord } from '../../../records.ts'
 import type { HostCertificate } from '../../task.ts'
 import { CERTIFICATE_HOST, hasHostCertificates, MAX_CERTIFICATES } from '../../request/host-certificates.ts'
+import { isRowPath } from '../../data/uploads.ts'
+import { userCertificateObject } from './user-certificate-schema.ts'
 import { readTargetUrl } from '../../request/target-url.ts'
 
 /**
@@ -116,15 +118,15 @@ export const transportObject = z
         examples: [['internal.example', '10.0.0.0/8']],
       })
       .optional(),
-    cert: field(readPem('CERTIFICATE'), {
+    cert: field(withoutColumns(readPem('CERTIFICATE')), {
       ...PEM_META,
       description: 'Client certificate as PEM text. Its key is in key, or in the same text.',
     }).optional(),
-    key: field(withoutVariable('key', readPem('PRIVATE KEY')), {
+    key: field(withoutColumns(withoutVariable('key', readPem('PRIVATE KEY'))), {
       ...PEM_META,
       description: 'Private key of the client certificate, as PEM text.',
     }).optional(),
-    pfx: field(withoutVariable('pfx', readPfx), {
+    pfx: field(withoutColumns(withoutVariable('pfx', readPfx)), {
       type: 'string',
       minLength: 1,
       description: 'Instead of cert and key: a PKCS#12 file (.pfx, .p12) with both, as base64.',
@@ -141,6 +143,7 @@ export const transportObject = z
         description: 'Client certificates for single hosts. The first that fits is used instead of cert or pfx.',
       })
       .optional(),
+    userCertificate: userCertificateObject.optional(),
     cacert: field(readPem('CERTIFICATE'), {
       ...PEM_META,
       description: 'Certificate of the authority that signed the certificate of the server, as PEM text.',
@@ -230,6 +233,11 @@ function withoutVariable(name: 'key' | 'pfx', read: (value: unknown, refuse: Ref
     typeof value === 'string' && value.trim().startsWith('{{')
       ? refuse(msg('tls.noVariable'), msg('tls.forAllHosts', { example, flag: name === 'key' ? '--key' : '--cert' }))
       : read(value, refuse)
+}
+
+function withoutColumns(read: (value: unknown, refuse: Refuse) => string | undefined) {
+  return (value: unknown, refuse: Refuse): string | undefined =>
+    isRowPath(value) ? refuse(msg('tls.noVariable'), msg('userCertificate.writeThere')) : read(value, refuse)
 }
 
 function readRules<T>(parse: (text: string) => Parsed<T>, format: (rule: T) => string) {

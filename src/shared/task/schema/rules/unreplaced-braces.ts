@@ -17,7 +17,7 @@ import { knownNames } from '../../values/template-problems.ts'
 const REPLACED = [
   /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|bodyFile|(?:heartbeat\.(?:reply\.)?)?send(?:Hex|Base64)?|message|expect|socketio|form|multipart\[\d+\]\.(?:name|value|file|filename))\b/,
   /^(?:steps\[\d+\]\.)?(?:checks|extract|thinkTime|auth(?!\.name))\b/,
-  /^(?:headers|draw|code\.variables|transport\.(?:passphrase|certificates))\b|^flow.*\.(?:if|until|while|value|pause)$/,
+  /^(?:headers|draw|code\.variables|transport\.(?:passphrase|certificates|userCertificate))\b|^flow.*\.(?:if|until|while|value|pause)$/,
   /^monitors\[\d+\]\.(?:url|labels|headers|auth|key|series\[\d+\]\.query)\b/,
 ]
 /** Values from outside the task. Their braces are content, and may be secret. */
