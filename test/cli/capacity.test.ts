@@ -38,16 +38,27 @@ function scenariosFile(pacing: string): string {
 }
 
 describe('stampede sweep', () => {
-  test('tests each load, counts all its requests, and keeps its table for reports and the history', async () => {
+  test('tests each load of a language model, counts all its requests and tokens, and keeps its table for reports and the history', async () => {
     const options = newOptions()
-    const target = await serve()
+    const usage = { prompt_tokens: 7, completion_tokens: 2 }
+    const events = [
+      { choices: [{ delta: { content: 'a' } }] },
+      { choices: [{ delta: { content: 'b' }, finish_reason: 'stop' }], usage },
+    ]
+    const answer = events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join('')
+    const target = await serve(answer, { 'content-type': 'text/event-stream' })
     const [md, json] = ['md', 'json'].map((ending) => join(folder.path, `sweep.${ending}`))
-    const flags = ['-X', 'PUT', '--rate', '20,40', '-l', 'p95<1m', '-o', md, '-o', json, ...ANY_RATE, ...BRIEF]
+    const flags = ['--stream', 'sse', '--rate', '20,40', '-l', 'p95<1m', '-o', md, '-o', json, ...ANY_RATE, ...BRIEF]
     const { stdout, code } = await runCommand(['sweep', target.url, ...flags], options)
     expect(stdout).toMatch(/Load +20 req\/s +40 req\/s\n[^]* p95<60s +✓[^]*\nThe target bears at least 40 req\/s/)
     expect(code).toBe(0)
     const view = JSON.parse(readFileSync(json, 'utf8')) as CapacityView
-    expect(view).toMatchObject({ levels: [20, 40], total: { requests: target.seen.length } })
+    const requests = target.seen.length
+    expect(view).toMatchObject({
+      levels: [20, 40],
+      holds: [20, 40].map((rate) => ({ rate, model: { promptLength: 7, answerLength: 2 } })),
+      total: { requests, tokens: 2 * requests, promptTokens: 7 * requests },
+    })
     expect(readFileSync(md, 'utf8')).toContain('| Load | 20 req/s | 40 req/s |')
     expect((await runCommand(['report', json, '--format', 'md'], options)).stdout).toBe(readFileSync(md, 'utf8'))
     expect((await runCommand(['history'], options)).stdout).toContain('sweep, 2 levels')

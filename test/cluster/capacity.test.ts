@@ -15,7 +15,7 @@ import { withFleet } from './simulate.ts'
 const DEFECTS: Defects = { notifications: 1, master: (deps) => ({ ...deps, strategy: even }) }
 
 /** A search from 100 to 400 per second, with as much of a console as it needs. Adds each result to `levels`. */
-function searchOn({ redis: { tasks, cluster } }: Fleet, levels: Summary[]): CapacitySearch {
+function searchOn({ redis: { tasks, cluster } }: Fleet, levels: Summary[], sweep?: number[]): CapacitySearch {
   const plan = searchPlan(specOf({ load: { rate: 100, duration: '15s' } }), 'rate')
   const spec = { ...plan.spec, load: { ...plan.spec.load, duration: '15s' } }
   let ids = 0
@@ -46,7 +46,7 @@ function searchOn({ redis: { tasks, cluster } }: Fleet, levels: Summary[]): Capa
     plan,
     from: undefined,
     ceiling: 400,
-    about: { by: 'rate', unit: 'req/s', holdMs: 5000 } as SearchParts['about'],
+    about: { by: 'rate', unit: 'req/s', holdMs: 5000, levels: sweep } as SearchParts['about'],
     load: new SearchRun(parts, commands, { spec, saved: spec } as never),
     save: async () => undefined,
     onChange: () => undefined,
@@ -54,7 +54,10 @@ function searchOn({ redis: { tasks, cluster } }: Fleet, levels: Summary[]): Capa
 }
 
 /** Searches on the master `a` and the node `b`, and kills `a` this long after the first level. */
-function searchWithKill(afterMs: number): Promise<{ view: CapacityView | undefined; levels: Summary[] }> {
+function searchWithKill(
+  afterMs: number,
+  sweep?: number[],
+): Promise<{ view: CapacityView | undefined; levels: Summary[] }> {
   return withFleet(1, DEFECTS, async (fleet) => {
     replaceSleep((ms) => new Promise((resolve) => setTimeout(resolve, ms)))
     const master = fleet.node('a', 'auto', 9)
@@ -63,7 +66,7 @@ function searchWithKill(afterMs: number): Promise<{ view: CapacityView | undefin
     await fleet.pass(2000)
     const levels: Summary[] = []
     let view: CapacityView | undefined
-    const search = searchOn(fleet, levels)
+    const search = searchOn(fleet, levels, sweep)
     fleet.time.run(fleet.time.process('console'), () => void search.run().then((last) => (view = last)))
     await fleet.until(() => levels.length > 0, 60_000)
     await fleet.pass(afterMs)
@@ -87,6 +90,12 @@ test.each([
     expect([levels[0]!, levels.at(-1)!].map(sendersOf)).toEqual([['a', 'b'], ['b']])
   },
 )
+
+test('a sweep tests each of its loads once, also if the master is killed', async () => {
+  const { view } = await searchWithKill(1000, [100, 150, 400])
+  expect(view?.holds.map(({ rate }) => rate)).toEqual([100, 150, 400])
+  expect(view?.bounds).toEqual({ holds: 400, failsAt: null, limitedBy: 'ceiling' })
+})
 
 test('a level does not hold by seconds in which the load of a killed master was missing', async () => {
   const { view } = await searchWithKill(6000)

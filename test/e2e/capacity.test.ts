@@ -110,6 +110,26 @@ test('a task saved from a capacity search keeps the secrets of the original task
   shop.close()
 })
 
+test('a sweep gets its loads from the form, and shows a column for each', async () => {
+  const { page } = host
+  const spec = { name: 'swept', load: { rate: 1, duration: '1s' }, request: { url: nginx.url } }
+  await command('task.create', { spec })
+  await page.keyboard.press('ControlOrMeta+4')
+  await page.getByTestId('capacity-task').click(TIMEOUT)
+  await page.getByRole('option', { name: 'swept' }).click(TIMEOUT)
+  await page.getByTestId('capacity-kind').getByText('Sweep').click()
+  await page.getByTestId('capacity-levels').fill('40, 20')
+  await page.getByTestId('capacity-hold').fill('1s')
+  await page.getByTestId('capacity-start').click()
+  await page.getByText('from the lowest to the highest').waitFor(TIMEOUT)
+  await page.getByTestId('capacity-levels').fill('20, 40')
+  await page.getByTestId('capacity-start').click()
+  const table = page.getByTestId('capacity-figures')
+  await page.getByText('In all, also while loads settled').waitFor(REPEATED)
+  expect(await table.getByRole('link').allInnerTexts()).toEqual(['20 req/s', '40 req/s'])
+  await page.getByRole('img', { name: 'Response time p95 against throughput' }).waitFor(TIMEOUT)
+})
+
 /** Calls the HTTP API from the page. */
 function command<T>(name: string, input: object): Promise<T> {
   return host.page.evaluate(

@@ -113,3 +113,33 @@ export function searchOfUsers(now = 0): CapacityView {
     notes: [{ key: 'capacity.note.together', params: {} }],
   }
 }
+
+export function sweepOfModel(): CapacityView {
+  const expression = 'stream.firstText.p95<1s'
+  const level = (rate: number, perSecond: number, firstText: number, gap: number): CapacityHold => ({
+    ...hold(rate, rate, firstText < 1000 ? 'held' : 'failed', firstText + 40 * gap),
+    throughput: perSecond,
+    goodput: { perSecond, share: 1 },
+    responses: 60 * perSecond,
+    model: {
+      firstTextP50: firstText / 2,
+      firstTextP95: firstText,
+      tokenGapP50: gap,
+      tokenGapP95: gap,
+      speedP50: 1000 / gap,
+      tokenRate: 40 * perSecond,
+      promptTokenRate: 100 * perSecond,
+      promptLength: 100,
+      answerLength: 40,
+    },
+    thresholds: [{ expression, value: firstText, unit: 'ms', ok: firstText < 1000, failingSinceMs: null }],
+  })
+  return {
+    ...searchViews(1e9)[0],
+    by: 'users',
+    levels: [1, 4, 8],
+    thresholds: [expression],
+    holds: [level(1, 0.5, 200, 40), level(4, 1.5, 400, 50), level(8, 1.5, 2900, 50)],
+    bounds: { holds: 4, failsAt: 8, limitedBy: 'target' },
+  }
+}

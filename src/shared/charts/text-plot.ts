@@ -16,16 +16,18 @@ export function textPlot({ by, shownPer = 's' }: CapacityView, { x, y, points }:
   const grid = Array.from({ length: ROWS + 1 }, (_, row) =>
     Array<string>(COLUMNS + 8).fill(row === limitRow ? '┄' : ' '),
   )
+  // Loads above the limit of the target often share a place.
+  const places = [...Map.groupBy(points, (point) => `${rowOf(point.y)} ${columnOf(point.x)}`).values()]
   for (const point of points) grid[rowOf(point.y)]![columnOf(point.x)] = SIGNS[point.hold.outcome!]
-  for (const point of points) {
-    const name = shortTick(point.hold.rate * (by === 'users' ? 1 : PERIOD_SECONDS[shownPer]))
-    write(grid[rowOf(point.y)]!, columnOf(point.x) + 1, ` ${name}`)
+  for (const together of places) {
+    const names = together.map(({ hold }) => shortTick(hold.rate * (by === 'users' ? 1 : PERIOD_SECONDS[shownPer])))
+    write(grid[rowOf(together[0]!.y)]!, columnOf(together[0]!.x) + 1, ` ${names.join(', ')}`)
   }
-  const labels = new Map([0, top / 2, top].map((value) => [rowOf(value), y.tick(Number(value.toPrecision(3)))]))
+  const labels = new Map([0, top].map((value) => [rowOf(value), y.tick(Number(value.toPrecision(3)))]))
   if (y.limit !== undefined) labels.set(limitRow, y.tick(y.limit))
   const width = Math.max(...[...labels.values()].map(({ length }) => length))
   const ticks = Array<string>(COLUMNS + 12).fill(' ')
-  for (const tick of linearTicks(right, 5)) write(ticks, columnOf(tick), `${x.tick(tick)} `)
+  for (const tick of linearTicks(right, 6)) write(ticks, columnOf(tick), `${x.tick(tick)} `)
   return [
     ...grid.map((cells, row) => `${(labels.get(row) ?? '').padStart(width)} │${cells.join('')}`).reverse(),
     `${' '.repeat(width)} └${'─'.repeat(COLUMNS + 8)}`,

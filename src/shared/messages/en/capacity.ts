@@ -122,7 +122,7 @@ export const capacity = {
   'sweep.goal.firstText': 'a first token within {time} ({stat})',
   'sweep.goal.named': '{goal} for "{name}"',
   'sweep.note.ended': 'Higher loads were not tested, because the target broke down at {load}.',
-  'capacity.few': 'Responses: only {n}, so percentiles are rough.',
+  'capacity.few': 'Few responses ({n}), so percentiles are rough.',
   // The results of searches that older versions have stored.
   'capacity.note.noTimeGoal':
     'The task has no threshold for response times, so a slow target passes until requests fail. Add one, such as p95<1s.',

@@ -2,6 +2,7 @@ import { count, latency, percent, plainNumber, rate, shortTick, significant, tim
 import { searchText } from '../../locales/capacity.ts'
 import { wordsIn } from '../../locales/words.ts'
 import type { Language } from '../../messages/message.ts'
+import { uncapitalized } from '../../tables/table.ts'
 import type { CapacityHold, CapacityView, LevelThreshold, ModelFigures } from '../capacity.ts'
 import {
   amountFigures,
@@ -95,7 +96,7 @@ export function tradeOffs(view: CapacityView, words: SearchWords): TradeOff[] {
     : (['p95', 'p99', 'p50'] as const).map((stat) => responseFigure(view, stat, words))
   const time = times.find(({ limit }) => limit !== undefined) ?? times[0]!
   return [time, isMeasured(speedP50) ? speedP50 : tokenGapP50].filter(isMeasured).map((y) => ({
-    name: words('sweep.against', { x: x.name, y: y.name }),
+    name: words('sweep.against', { x: uncapitalized(x.name), y: y.name }),
     x,
     y,
     points: holds.flatMap((hold) => {
@@ -123,7 +124,7 @@ function goalCell(goal: LevelThreshold, hold: CapacityHold): FigureCell {
   const { text, valueAt } = goalFigure(goal)
   const result = hold.thresholds?.find((one) => one.expression === goal.expression && one.scenario === goal.scenario)
   const mark = result?.ok ? ({ sign: '✓', tone: 'ok' } as const) : ({ sign: '✕', tone: 'bad' } as const)
-  return { text: text(valueAt(hold)), ...(result !== undefined && { mark }) }
+  return { text: text(valueAt(hold)), ...(result !== undefined && (result.value !== null || !result.ok) && { mark }) }
 }
 
 function totalText({ total }: CapacityView, words: SearchWords): string[] {
