@@ -13,7 +13,7 @@ import { mayStay } from '../task/steps/hold.ts'
 import type { SearchPlan } from '../task/running/search-plan.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
-import { formatThreshold } from '../task/thresholds/threshold.ts'
+import { formatThreshold, type Stat, type Threshold } from '../task/thresholds/threshold.ts'
 import { holdsAccounts, rowsOfUsers } from '../task/users/user-rows.ts'
 import { aboutTime } from '../task/scenarios/load-amount.ts'
 import { visitLength } from '../task/workload/visit-length.ts'
@@ -66,16 +66,19 @@ function goalText({ worst: _, ...whole }: LevelThreshold): Text[] {
   const threshold = thresholdOf(whole)
   if (threshold == null || whole.value === null || ['errors', 'rate'].includes(threshold.metric)) return []
   const { name, goal } = missFigures(whole)
-  const kind = threshold.metric === 'stream' ? threshold.figure : threshold.metric
-  const isUpper = threshold.operator.startsWith('<') && threshold.status === undefined
-  const text =
-    (kind === 'response' || kind === 'firstText') && 'stat' in threshold && isUpper
-      ? msg(`sweep.goal.${kind}`, {
-          time: timeTick(threshold.limit),
-          stat: typeof threshold.stat === 'number' ? `p${threshold.stat}` : threshold.stat,
-        })
-      : goal
+  const text = goalWords(threshold) ?? goal
   return [name === undefined ? text : msg('sweep.goal.named', { goal: text, name })]
+}
+
+function goalWords(threshold: Threshold): Message | undefined {
+  const [{ limit, status }, isUpper] = [threshold, threshold.operator.startsWith('<')]
+  const named = (stat: Stat): string => (typeof stat === 'number' ? `p${stat}` : stat)
+  if ('speed' in threshold && !isUpper) return msg('sweep.goal.speed', { n: limit, stat: named(threshold.speed) })
+  const kind = threshold.metric === 'stream' ? threshold.figure : threshold.metric
+  if (!('stat' in threshold) || !isUpper || status !== undefined) return undefined
+  return kind === 'response' || kind === 'firstText' || kind === 'tokenGap'
+    ? msg(`sweep.goal.${kind}`, { time: timeTick(limit), stat: named(threshold.stat) })
+    : undefined
 }
 
 export function limitText(limit: OwnLimit | 'ceiling', data: string): Message {

@@ -61,7 +61,7 @@ function tradeOffPanel(
   for (const tick of linearTicks(max, 6))
     labels.push({ kind: '', x: xAt(tick), y: BOTTOM + 16, anchor: 'middle', text: across.tick(tick) })
   labels.push({ kind: '', x: (LEFT + RIGHT) / 2, y: HEIGHT - 5, anchor: 'middle', text: across.name })
-  const named: { x: number; y: number }[] = []
+  const named: CurvePanel['labels'] = []
   for (const { hold, ...point } of points) {
     const [at, load, { tone, key }] = [
       { x: xAt(point.x), y: y.at(point.y) },
@@ -70,10 +70,13 @@ function tradeOffPanel(
     ]
     const title = [load, across.text(point.x), up.text(point.y), words(key)].join(' · ')
     marks.push({ tone, d: `M${at.x} ${at.y}${SHAPES[hold.outcome!]}`, title })
-    if (named.some((other) => Math.abs(other.x - at.x) < 56 && Math.abs(other.y - at.y) < 13)) continue
-    named.push(at)
-    labels.push({ kind: 'name', x: at.x - 6, y: at.y - 7, anchor: at.x < LEFT + 50 ? 'start' : 'end', text: load })
+    // Times rise and speeds fall, so the line leaves room on opposite sides.
+    const isRight = up.isTime !== true || at.x < LEFT + 50
+    const name = { kind: 'name', x: at.x + (isRight ? 4 : -6), y: at.y - 7, text: load }
+    if (!named.some((other) => Math.abs(other.x - name.x) < 56 && Math.abs(other.y - name.y) < 13))
+      named.push({ ...name, anchor: isRight ? 'start' : 'end' })
   }
+  labels.push(...named)
   const line = points.flatMap(({ hold, ...point }) =>
     hold.outcome === 'untrusted' ? [] : `${xAt(point.x)} ${y.at(point.y)}`,
   )

@@ -50,7 +50,7 @@ export async function explain(
     await sourcesOf(command.name() === 'try' ? { ...flags, local: true } : flags),
   ))
     process.stdout.write(`${name} = ${value}  (${source})\n`)
-  if (command.name() !== 'try') {
+  if (command.name() !== 'try' && flags.levels === undefined) {
     const { lines, notes } = loadAmount(spec)
     process.stdout.write(
       `\n${[...lines, ...notes].map((line) => translate(terminalLanguage(flags.lang), line)).join('\n')}\n`,

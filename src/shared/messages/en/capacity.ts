@@ -120,6 +120,8 @@ export const capacity = {
   'sweep.and': '{first} and {second}',
   'sweep.goal.response': 'a response within {time} ({stat})',
   'sweep.goal.firstText': 'a first token within {time} ({stat})',
+  'sweep.goal.tokenGap': 'at most {time} between tokens ({stat})',
+  'sweep.goal.speed': '{n} tokens per second in an answer ({stat})',
   'sweep.goal.named': '{goal} for "{name}"',
   'sweep.note.ended': 'Higher loads were not tested, because the target broke down at {load}.',
   'capacity.few': 'Few responses ({n}), so percentiles are rough.',

@@ -104,6 +104,8 @@ export const capacity: Record<keyof typeof english, string> = {
   'sweep.and': '{first}、{second}',
   'sweep.goal.response': '响应时间在 {time} 以内（{stat}）',
   'sweep.goal.firstText': '首个 token 在 {time} 以内到达（{stat}）',
+  'sweep.goal.tokenGap': 'token 间隔不超过 {time}（{stat}）',
+  'sweep.goal.speed': '单个回答达到每秒 {n} 个 token（{stat}）',
   'sweep.goal.named': '“{name}”的{goal}',
   'sweep.note.ended': '被测服务在 {load} 时已无法正常工作，因此未测试更高的负载。',
   'capacity.few': '只有 {n} 个响应，百分位数较粗略。',

@@ -44,3 +44,9 @@ test("keeps thresholds on a script's metrics, but no lower limits of the through
     capacityThresholds(['requests>=50/s', 'requests>1000', 'succeeded<1000', 'orders: count>100', ...kept]),
   ).toEqual(kept)
 })
+
+test('times, speeds and the share of goodput limit a search, and that share replaces the limit of errors', () => {
+  const limits = ['stream.firstText.p95<1s', 'stream.tokenGap.p95<50ms', 'stream.tokensPerSecond.p5>20', 'goodput>90%']
+  expect(capacityThresholds([...limits, 'stream.tokens>=500/s'], false)).toEqual(limits)
+  expect(capacityThresholds(['goodput>=20/s'], false)).toEqual(['errors<1%'])
+})
