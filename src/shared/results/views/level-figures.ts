@@ -57,7 +57,7 @@ export function figureTable(view: CapacityView, language: Language): FigureTable
     ...goodputFigures(view, words),
     ...(['p50', 'p95', 'p99'] as const).map((stat) => responseFigure(view, stat, words)),
     errorFigure(view, words),
-    { name: words('sweep.responses'), valueAt: ({ responses = null }: CapacityHold) => responses, text: count },
+    { name: words('sweep.responses'), valueAt: ({ responses }: CapacityHold) => responses ?? null, text: count },
     ...Object.values(modelFigures(view, words)),
   ].filter(({ valueAt }) => holds.some((hold) => valueAt(hold) !== null))
   const goals = holds.findLast(({ thresholds }) => thresholds !== undefined)?.thresholds ?? []
