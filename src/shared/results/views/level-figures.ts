@@ -2,7 +2,6 @@ import { count, latency, percent, plainNumber, rate, shortTick, significant, tim
 import { searchText } from '../../locales/capacity.ts'
 import { wordsIn } from '../../locales/words.ts'
 import type { Language } from '../../messages/message.ts'
-import { uncapitalized } from '../../tables/table.ts'
 import type { CapacityHold, CapacityView, LevelThreshold, ModelFigures } from '../capacity.ts'
 import {
   amountFigures,
@@ -96,7 +95,7 @@ export function tradeOffs(view: CapacityView, words: SearchWords): TradeOff[] {
     : (['p95', 'p99', 'p50'] as const).map((stat) => responseFigure(view, stat, words))
   const time = times.find(({ limit }) => limit !== undefined) ?? times[0]!
   return [time, isMeasured(speedP50) ? speedP50 : tokenGapP50].filter(isMeasured).map((y) => ({
-    name: words('sweep.against', { x: uncapitalized(x.name), y: y.name }),
+    name: words('sweep.against', { x: x.name.charAt(0).toLowerCase() + x.name.slice(1), y: y.name }),
     x,
     y,
     points: holds.flatMap((hold) => {
