@@ -18,9 +18,11 @@ test.for(['run', 'summary'])(
       command('run', target.url, '--name', 'shop', '-c', '1', '-n', '3', '--allow-saturated', ...flags)
     const good = summaryOf(await run('--json')).run.id
     const bad = summaryOf(await run('--json')).run.id
-    const database = new DatabaseSync(join(folder.path, 'stampede.db'))
-    database.prepare(`UPDATE runs SET ${column} = ' ' || substr(${column}, 2) WHERE id = ?`).run(bad)
-    database.close()
+    const damage = (id) => {
+      using database = new DatabaseSync(join(folder.path, 'stampede.db'))
+      database.prepare(`UPDATE runs SET ${column} = ' ' || substr(${column}, 2) WHERE id = ?`).run(id)
+    }
+    damage(bad)
 
     const named = expect.stringContaining(`stampede history ${bad} --delete`)
     expect(await command('history')).toMatchObject({ code: 0, stdout: expect.stringContaining(good.slice(-8)) })
@@ -29,6 +31,12 @@ test.for(['run', 'summary'])(
     const compared = await run('--baseline', 'last', '--json', '--quiet')
     expect(compared).toMatchObject({ code: 0, stderr: named })
     expect(compared.stderr).not.toContain('no earlier run')
+
+    const only = summaryOf(await run('--name', 'other', '--json')).run.id
+    damage(only)
+    const gated = await run('--name', 'other', '--baseline', 'last', '--fail-on', 'worse')
+    expect(gated).toMatchObject({ code: 2, stderr: expect.stringContaining('could be the baseline is damaged') })
+    await command('history', only, '--delete')
 
     expect(await command('history', 'shop', '--delete')).toMatchObject({ code: 2 })
     expect(await command('history', bad.slice(-8), '--delete')).toMatchObject({

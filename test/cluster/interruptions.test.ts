@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
 import { explainRedis } from '../../src/main/backend/redis/link/failures.ts'
+import { START_KEPT_MS } from '../../src/shared/cluster/timings.ts'
 import { decorated } from '../../src/shared/decorated.ts'
 import { AppError } from '../../src/shared/errors.ts'
 import { msg } from '../../src/shared/messages/en/engine.ts'
@@ -233,3 +234,20 @@ test('the verdict names the first cause, and a warning the stop that has followe
     expect.objectContaining({ kind: 'interrupted', text: expect.stringMatching(/^laptop-b stopped/) }),
   )
 })
+
+test.for([
+  [START_KEPT_MS - 5000, 'running'],
+  [START_KEPT_MS + 1000, 'failed'],
+])('a start that a master finds after %i ms is %s', ([ageMs, status]) =>
+  withFleet(1, { notifications: 1 }, async (fleet) => {
+    const { tasks } = fleet.redis
+    fleet.node('a')
+    await fleet.pass(2000)
+    const { id } = await tasks.create(specOf({ load: loadOf('rate', 8, 60_000) }))
+    const starter = { nodeId: 'tester', storedAt: fleet.redis.now - ageMs }
+    await tasks.change(id, { type: 'start', runId: 'late', starter })
+    await fleet.pass(5000)
+
+    expect([(await tasks.task(id)).status, (await tasks.run('late')) !== null]).toEqual([status, status === 'running'])
+  }),
+)

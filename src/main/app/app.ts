@@ -3,7 +3,7 @@ import { ulid } from 'ulid'
 import type { Api, NodeRow } from '../../shared/contract/contract.ts'
 import { errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
-import { texts } from '../../shared/messages/message.ts'
+import { texts, type Text } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { noteCreated } from '../backend/code-origin.ts'
 import { createApi } from '../api/api.ts'
@@ -50,6 +50,8 @@ export interface App {
   mayTakePartIn(runId: string): boolean
   /** Whether this process has started the run. */
   hasStarted(runId: string): boolean
+  /** What the store has noticed so far, such as the damaged runs that it has skipped. */
+  storeNotices(): Text[]
   /** Calls into the script of a run that was started here, after the run has ended. */
   readonly scripts: Pick<ScriptLifecycle, 'scrubberOf' | 'handleSummary' | 'failedSetup'>
   /** Where the runs are that this process has started, between their setup and their teardown. */
@@ -99,6 +101,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     address: backend.address,
     mayTakePartIn: (runId) => !limits.ownRunsOnly || context.ownRuns.has(runId),
     hasStarted: (runId) => context.ownRuns.has(runId),
+    storeNotices: () => context.tasks.notices(),
     scripts: context.scripts,
     stages: context.stages,
     addComparison: (runId, baseline) => context.results.add(runId, { baseline }),

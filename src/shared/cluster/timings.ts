@@ -95,6 +95,8 @@ export const READY_WITHIN_MS = 20_000
  * within a minute, unless its teardown must wait for the workers.
  */
 export const GIVE_UP_MS = 55_000
+/** No master begins a start that is older than this, ms. Its process may have given up, and executed the teardown. */
+export const START_KEPT_MS: number = GIVE_UP_MS - 5000
 /** A run that Redis has lost is given up if no master has restored it within this time, ms. */
 export const RESTORED_WITHIN_MS = 16_000
 /** How long a node keeps results that it cannot deliver, and a run waits for them while Redis is full, ms. */

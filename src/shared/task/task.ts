@@ -672,6 +672,8 @@ export interface Sender {
 /** The node that has started a run in a cluster. The store adds its machine and name. */
 export interface Starter extends Partial<Omit<Sender, 'nodeIds'>> {
   nodeId: string
+  /** When Redis has stored the start, by its own clock, ms since the epoch. */
+  storedAt?: number
   /** Only the nodes with this `machine` may send the run, because the others cannot reach its servers. */
   onlyMachine?: string
   /** The scenarios that stay on one node, see `kept-together.ts`. */

@@ -10,7 +10,7 @@ import { wasStopped } from '../../../shared/results/run-length.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { msg } from '../../../shared/messages/en/results.ts'
-import type { Language, MessageData } from '../../../shared/messages/message.ts'
+import { Message, type Language, type MessageData, type Text } from '../../../shared/messages/message.ts'
 import type { BaselineResult } from '../../../shared/results/verdict/decide-ending.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { messageOf } from '../../../shared/results/scenarios/parent-verdict.ts'
@@ -40,17 +40,22 @@ const RUNS_TO_FAIL = 3
 /**
  * Throws AppError `bad-input` for invalid flags, and if the plan of the task shows that nothing could be compared.
  * @param baseline null if there is none. Only `--baseline last` may begin without one.
+ * @param notices those of the store after the search for the baseline.
  */
 export function openGate(
   { failOn, baseline: wanted, lang }: Pick<RunFlags, 'failOn' | 'baseline' | 'lang'>,
   baseline: ComparableRun | null,
   spec: TaskSpec,
+  notices: readonly Text[] = [],
 ): BaselineGate {
   requireFailOn(failOn)
   if (wanted === undefined)
     throw new AppError('bad-input', '--fail-on needs a run to compare with.', { hint: 'Add --baseline FILE.' })
   if (baseline === null && wanted !== 'last')
     throw new AppError('bad-input', msg('baseline.missing'), { hint: msg('baseline.create', { path: wanted }) })
+  const damaged = notices.find((text) => text instanceof Message && text.key === 'run.skipped')
+  if (baseline === null && damaged !== undefined)
+    throw new AppError('bad-input', msg('baseline.damaged'), { hint: damaged })
   const obstacle = baseline && whyNotPlannedAlike(shareable(baseline), shareableSpec(spec))
   if (obstacle)
     throw new AppError('bad-input', msg('baseline.otherPlan', { reason: obstacle }), { hint: msg('baseline.renew') })

@@ -88,7 +88,10 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
       : await (
           await import('../input/stored.ts')
         ).readBaseline(flags.baseline, spec.name, app.api, task.prepared.environment, variantOf(spec), task.prepared)
-  const gate = flags.failOn === undefined ? null : (await import('./baseline-gate.ts')).openGate(flags, baseline, spec)
+  const gate =
+    flags.failOn === undefined
+      ? null
+      : (await import('./baseline-gate.ts')).openGate(flags, baseline, spec, app.storeNotices())
   for (;;) {
     const ended = await runOnce(app, task, flags, outputs).catch(async (error: unknown) => {
       await reportFailedSetup(app, task, spec, flags, outputs)

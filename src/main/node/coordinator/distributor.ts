@@ -1,5 +1,5 @@
 import { distinctNames, namesText } from '../../../shared/cluster/node-names.ts'
-import { NO_NODE_MS } from '../../../shared/cluster/timings.ts'
+import { NO_NODE_MS, START_KEPT_MS } from '../../../shared/cluster/timings.ts'
 import { isMeantFor } from '../../../shared/cluster/load-nodes.ts'
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
@@ -196,8 +196,10 @@ export class Distributor {
     )
       return
     if (task.isOfOtherRelease) return this.#fail(task, msg('release.otherStarter', { release: PROTOCOL.release }))
-    if (!round.usable().some((node) => isMeantFor(node, starterOf(task, task.runId))))
-      return this.#waitForNode(task, task.runId, round)
+    const starter = starterOf(task, task.runId)
+    if (round.now - (starter?.storedAt ?? Infinity) > START_KEPT_MS)
+      return this.#fail(task, msg('run.startTooOld', { seconds: START_KEPT_MS / 1000 }))
+    if (!round.usable().some((node) => isMeantFor(node, starter))) return this.#waitForNode(task, task.runId, round)
     this.#waiting.delete(task.id)
     for (const other of active.values()) if (isRunOf(other.run.state.run, task)) other.task = task
     this.#seenRunIds.add(task.runId)

@@ -29,6 +29,7 @@ export const cluster = {
   'job.resultTooLarge': 'The result of the job is too large for the cluster.',
   'run.noCapacity': 'No node can execute this load, because all have reached their limits.',
   'run.noNodeInTime': 'No node could take the load within {seconds} s.',
+  'run.startTooOld': 'No master could begin the run within {seconds} s of its start. Start it again.',
   'run.resumeFirst': 'Drained: {names}. Resume a node, and start the run again.',
   'run.addWorker': 'Start a worker, and then the run again.',
   'run.notBegun': 'The run was stopped before it began.',

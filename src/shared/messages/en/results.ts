@@ -145,6 +145,7 @@ export const results = {
   'warning.code-sent-nothing': 'No request was sent, because code skipped the steps or failed before them.',
   'warning.teardown-missing':
     'The teardown has not been completed. If the process that started the run has ended, it will not be sent, and test data may be left behind.',
+  'baseline.damaged': 'The only run that could be the baseline is damaged.',
   'baseline.missing': '--fail-on worse has nothing to compare with.',
   'baseline.create': 'Check the path {path}. To create a first baseline, run the task once without --fail-on.',
   'baseline.otherPlan': 'This run could not be compared with the baseline. {reason}',

@@ -27,6 +27,7 @@ export const cluster: Record<keyof typeof english, string> = {
   'job.resultTooLarge': '作业的结果对集群而言过大。',
   'run.noCapacity': '各节点均已达到上限，没有节点可承担此负载。',
   'run.noNodeInTime': '{seconds} 秒内没有节点可承担此负载。',
+  'run.startTooOld': '启动后 {seconds} 秒内没有主节点能开始此运行。请重新运行。',
   'run.resumeFirst': '已排空：{names}。请恢复节点，然后重新运行。',
   'run.addWorker': '请启动工作节点，然后重新运行。',
   'run.notBegun': '运行在开始之前已停止。',

@@ -119,6 +119,7 @@ export const results: Record<keyof typeof english, string> = {
   'warning.code-sent-nothing': '未发送任何请求，因为代码跳过了这些步骤，或在请求之前出错。',
   'warning.teardown-missing':
     '清理（teardown）尚未完成。如果启动本次运行的进程已退出，清理将不会执行，测试数据可能会残留。',
+  'baseline.damaged': '唯一可作为基线的运行已损坏。',
   'baseline.missing': '--fail-on worse 没有可供比较的基线。',
   'baseline.create': '请检查路径 {path}。要得到第一份基线，请先不带 --fail-on 运行一次任务。',
   'baseline.otherPlan': '本次运行将无法与基线比较。{reason}',

@@ -159,6 +159,7 @@ export const taskShape = z.looseObject({
   starter: z
     .looseObject({
       nodeId: text,
+      storedAt: whole.optional(),
       onlyMachine: text.optional(),
       together: z.looseObject({ scenarios: z.array(z.string()) }).optional(),
       runId: text,

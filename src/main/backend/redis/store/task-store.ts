@@ -19,6 +19,7 @@ import {
   type Versions,
 } from '../../task-store.ts'
 import type { RedisLink } from '../link/connection.ts'
+import { script } from '../link/script.ts'
 import { Envelopes, Vault } from '../envelopes/envelopes.ts'
 import { RedisLargeTexts } from './large-texts.ts'
 import { MAX_SHARED_BYTES, RedisSpace, replyText } from '../link/space.ts'
@@ -130,7 +131,11 @@ class RedisTaskStore implements ClusterTaskStore {
     )
   }
 
-  change(id: string, event: TaskEvent): Promise<Task> {
+  async change(id: string, given: TaskEvent): Promise<Task> {
+    const event =
+      given.type === 'start' && given.starter !== undefined
+        ? { ...given, starter: { ...given.starter, storedAt: Number(await this.#space.run(readClock)) } }
+        : given
     return this.#write(id, ({ task }) => transition(existingTask(id, task), event, this.#now()))
   }
 
@@ -234,3 +239,6 @@ class RedisTaskStore implements ClusterTaskStore {
     if (this.#notices.length < KEPT_NOTICES) this.#notices.push(text)
   }
 }
+
+/** returns the time of the cluster, ms since the epoch */
+const readClock = script('read-clock', 'return math.floor(clock())')

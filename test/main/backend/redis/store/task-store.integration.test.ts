@@ -58,6 +58,16 @@ describeLargeTexts('RedisTaskStore', async () => {
   }
 })
 
+test('a start has the time of Redis, whatever the clock of its machine shows', async () => {
+  const store = openRedisTaskStore(link, { namespace: `clock-${++spaces}`, secret: 'secret', now: () => 1000 })
+  const { id } = await store.create(specOf())
+  const before = Date.now()
+  await store.change(id, { type: 'start', runId: 'run', starter: { nodeId: 'a' } })
+  const { storedAt } = (await store.task(id)).starter
+  expect([storedAt >= before, storedAt <= Date.now()]).toEqual([true, true])
+  await store.close()
+})
+
 describe('tasks and runs in RedisTaskStore', () => {
   let namespace: string
   let now: number
