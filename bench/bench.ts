@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { inRepository, type Bench } from './bench-context.ts'
 import { buildsOf } from './builds.ts'
+import { answers, tokens } from './groups/answers.ts'
 import { code } from './groups/code.ts'
 import { cpu } from './groups/cpu.ts'
 import { fleet } from './groups/fleet.ts'
@@ -42,6 +43,8 @@ const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   small,
   threads,
   held,
+  answers,
+  tokens,
   cpu,
   open,
   pace,

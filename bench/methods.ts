@@ -7,6 +7,8 @@ export const TITLES: Record<GroupName, string> = {
   small: 'Small runs, warm and cold',
   threads: 'The threads that a run takes',
   held: '10,000 held connections, compared with k6',
+  answers: 'The figures of language models, beside their true values',
+  tokens: 'Streams of 50 tokens per second on one core',
   cpu: 'CPU per request, closed loop over 50 connections',
   open: 'CPU per request at a constant rate, start-up excluded',
   pace: 'Constant rate, measured at the target',
@@ -110,6 +112,14 @@ export const NOTES: Partial<Record<GroupName, (options: Options) => string[]>> =
     'with 100 per VU it uses `k6/experimental/websockets`. All runs take place once and at the same time, each with its own',
     'server. PSS per connection is the difference from a run with 100 connections, at the end. A run gives no result unless',
     'its server has had exactly these connections all the time, and the tool counts its messages to within 1 %.',
+  ],
+  answers: () => [
+    'The server has a script for the time of every token. Of eight answers, two reason, one stalls, one has four tokens in an',
+    'event, one fails, and two are silent until their timeout of 2 s. True values come from the instants of its writes.',
+  ],
+  tokens: () => [
+    "Each answer has 250 tokens, each in an event of vLLM's chat and a write of its own, after a wait of 200 ms. CPU is that of",
+    "the whole command after the ramp. True values come from the instants of the server's writes, on the other core.",
   ],
   pace: ({ quick }) => [`Runs of ${quick ? 4 : 10} s with one URL. The target notes when each request arrives.`],
   stall: () => [

@@ -6,6 +6,8 @@ export const GROUPS = [
   'small',
   'threads',
   'held',
+  'answers',
+  'tokens',
   'cpu',
   'open',
   'pace',
@@ -109,7 +111,7 @@ export const HELP = `npm run bench -- [groups] [flags]
   --cases A,B  parts of other groups. ${Object.entries(CASES)
     .map(([group, names]) => `${group}: ${names.join(' ')}`)
     .join('; ')}
-  --seconds N  length of the load in the groups code, small and threads, and after the ramp in users
+  --seconds N  length of the load in the groups code, small, threads and tokens, and after the ramp in users
 Environment: K6, VEGETA, BOMBARDIER, GST (go-stress-testing), WRK2 name programs that are not on PATH;
 SERVER_CORE, CLIENT_CORE (default 0 and 1) name the cores.`
 

@@ -308,6 +308,17 @@ declare namespace Stampede {
     readonly stream: Bytes
     /** In ms. */
     readonly responseTime: number
+    /**
+     * The figures of a language model's streamed answer, named like their checks. Times are in ms; what it did not
+     * tell is `null`.
+     * @manual
+     */
+    readonly answer:
+      | Record<
+          'firstText' | 'tokenGap' | 'textGap' | 'tokensPerSecond' | 'tokens' | 'promptTokens' | 'cachedTokens',
+          number | null
+        >
+      | undefined
     /** Of the body, in bytes. */
     readonly responseSize: number
     reason(): string

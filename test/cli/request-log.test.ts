@@ -258,5 +258,5 @@ test('on a cluster, one log has the requests of all nodes, and a worker can also
   expect(own).toBeGreaterThan(0)
   expect((await workers[0]!.ended).stderr).toContain(`Requests logged in worker.csv: ${own}`)
   const [header, ...rows] = parseCsv(read('worker.csv'), ',').rows
-  expect([header!.at(-1), new Set(rows.map((row) => row.length))]).toEqual(['error', new Set([header!.length])])
+  expect([header!.includes('node'), new Set(rows.map((row) => row.length))]).toEqual([false, new Set([header!.length])])
 }, 90_000)

@@ -1,4 +1,5 @@
 import { parentPort } from 'node:worker_threads'
+import { isRpcCall } from '../../shared/task/expressions/json-rpc.ts'
 import { texts, type Text } from '../../shared/messages/message.ts'
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
@@ -242,7 +243,7 @@ async function laneForRequest(
 ): Promise<RecordedLane> {
   const values = requestValues(spec, seed, data)
   const request = compileRequest(spec, { ...values, token: () => tokens[0]! })
-  const checks = new Checks(checksOf(spec), undefined, values)
+  const checks = new Checks(checksOf(spec), undefined, values, isRpcCall(spec.request))
   const recorded = {
     checks,
     method: request.method,

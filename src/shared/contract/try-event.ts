@@ -1,3 +1,4 @@
+import type { ModelAnswer } from '../results/model-answer.ts'
 import type { OwnMetric } from '../task/metric-types.ts'
 import type { Text, Translatable } from '../messages/message.ts'
 import type { WithLog } from '../results/run-log.ts'
@@ -50,6 +51,8 @@ export interface TryResult {
     firstByteMs: number | null
     totalMs: number
   }
+  /** Only if a language model has streamed the response. */
+  answer?: ModelAnswer
   /** `isTest`: a `pm.test`, whose `actual` is the reason why it has failed. */
   checks: ({ expression: string; ok: boolean; actual: string; isTest?: true } & Translatable)[]
   error: ({ kind: string; message: string } & Translatable) | null

@@ -238,6 +238,8 @@ export interface StreamTally {
    * end. Set if a language model has sent text, or has ended an answer.
    */
   arrivedTokens?: number
+  /** Set by the master for a period of a search, which cuts through answers. Its tokens are those that arrived. */
+  isPeriod?: true
   /** Only if users hold connections. */
   held?: HeldTally
 }

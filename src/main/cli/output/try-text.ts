@@ -1,4 +1,5 @@
 import { visibleLines } from '../../../shared/control-characters.ts'
+import { answerText } from '../../../shared/results/model-answer.ts'
 import { recordedText } from '../../../shared/task/thresholds/own-metrics.ts'
 import type { TryStep } from '../../../shared/contract/contract.ts'
 import type { TryEvent } from '../../../shared/contract/try-event.ts'
@@ -68,7 +69,10 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
   const { name, method, url, ok, sent, head, body, page, timings, extracted, checks, error } = step
   const { language } = style
   const status = step.grpcStatus === undefined ? step.status : `gRPC ${step.grpcStatus}`
-  const title = [name || `${method} ${url}`, status, `${timings.totalMs.toFixed(1)} ms`].filter(Boolean).join('  ')
+  const answer = step.answer && answerText(step.answer)
+  const title = [name || `${method} ${url}`, status, `${timings.totalMs.toFixed(1)} ms`, answer]
+    .filter(Boolean)
+    .join('  ')
   const withBody = (lines: string[], text: string): string[] =>
     text === '' ? lines : [...lines, ...(lines.length === 0 ? [] : ['']), ...bodyLines(text, style)]
   const binary = (bytes: number): string => `(${WORDS.binary[language]}, ${bytes} B)`

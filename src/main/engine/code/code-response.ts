@@ -1,4 +1,5 @@
 import type * as Sdk from 'postman-collection'
+import type { ModelAnswer } from '../../../shared/results/model-answer.ts'
 import { english } from '../../../shared/messages/message.ts'
 import { GRPC_STATUSES } from '../../../shared/task/protocol.ts'
 import type { Exchange } from '../measure/checks.ts'
@@ -93,6 +94,11 @@ export class CodeResponse {
     const { body, unread } = this.#exchange
     if (unread != null) throw new Error(english(withBodyLimit('The response cannot be read', { unread })))
     return body ?? NO_BYTES
+  }
+
+  /** Not in Postman. */
+  get answer(): ModelAnswer | undefined {
+    return this.#exchange.answer ?? undefined
   }
 
   get responseSize(): number {

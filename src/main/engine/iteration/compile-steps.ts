@@ -1,4 +1,5 @@
 import { limitsOf } from '../../../shared/task/steps/rate-limits.ts'
+import { isRpcCall } from '../../../shared/task/expressions/json-rpc.ts'
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
 import { codeOfStep, flowCode, hasStepCode } from '../../../shared/task/code.ts'
@@ -333,7 +334,7 @@ function compileEachStep(
     }
     const { request, text, checks, extractors, embedded } = inStep(i, () => ({
       ...compile([]),
-      checks: new Checks(checksOf(task), json, values),
+      checks: new Checks(checksOf(task), json, values, isRpcCall(task.request)),
       extractors: compileExtractors(step.extract ?? {}, 'extract', json, own, values),
       embedded: embeddedFilesOf(step),
     }))

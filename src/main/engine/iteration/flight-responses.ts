@@ -55,6 +55,7 @@ export class FlightResponses {
     exchange.head = head
     exchange.body = body
     exchange.grpc = grpc
+    exchange.answer = flight.details.answer
     exchange.encodedBytes = exchange.unconverted = null
     exchange.bytesReceived = flight.received
     exchange.responseTimeMs = now - flight.dueAt

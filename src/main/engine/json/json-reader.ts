@@ -228,7 +228,7 @@ const EVENT_STREAM = /^\ufeff?[\r\n]*(?:data|event|id|retry)?:/
 const OBJECT_LINES = /^\{.*\}\r?\n\{/
 
 /** The texts of the events in a `text/event-stream`, or the lines of JSON lines. Empty for any other body. */
-function eventsIn(body: Buffer): Buffer[] {
+export function eventsIn(body: Buffer): Buffer[] {
   const isStream = EVENT_STREAM.test(body.toString('utf8', 0, 32))
   if (!isStream && body[0] !== OPEN_OBJECT) return []
   const text = body.toString('utf8')

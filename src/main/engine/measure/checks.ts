@@ -1,6 +1,13 @@
+import { msg } from '../../../shared/messages/en/engine.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { examinesBody, formatCheck, isDefaultCheck } from '../../../shared/task/expressions/check.ts'
-import type { Check, TextComparison, StatusRange, ValueComparison } from '../../../shared/task/expressions/check.ts'
+import type {
+  AnswerFigure,
+  Check,
+  TextComparison,
+  StatusRange,
+  ValueComparison,
+} from '../../../shared/task/expressions/check.ts'
 import {
   includes,
   isJsonTest,
@@ -9,7 +16,11 @@ import {
   type JsonTest,
 } from '../../../shared/task/expressions/json-test.ts'
 import { compileSelector } from '../../content/selectors.ts'
-import { JsonReader, textOfValue } from '../json/json-reader.ts'
+import { parsed } from '../transport/streams/event-fields.ts'
+import { rpcErrorIn } from '../transport/streams/reported-errors.ts'
+import { failingRpcErrors, type RpcError } from '../../../shared/task/expressions/json-rpc.ts'
+import type { ModelAnswer } from '../../../shared/results/model-answer.ts'
+import { eventsIn, JsonReader, textOfValue } from '../json/json-reader.ts'
 import { compilePattern } from '../transport/common/pattern.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import { statusText, headerValues } from '../transport/common/response-head.ts'
@@ -25,7 +36,7 @@ import { jsonItems } from '../json/json-items.ts'
 export interface CheckFailure {
   status: number
   message: Text
-  /** Only the default check of the status has failed. */
+  /** No check of the task has failed, only the default one of the status or of JSON-RPC. */
   isUntested?: true
 }
 
@@ -43,6 +54,7 @@ export class Checks {
   /** Limit of a collected body: as much as the checks and an error sample need. */
   readonly maxBodyBytes: number
   readonly #json: JsonReader
+  readonly #rpcErrors: readonly RpcError[] | null
   readonly #checks: readonly Check[]
   /** At the indexes of the checks that have variables. */
   readonly #variants: (((n: number) => Variant | null) | null)[]
@@ -57,16 +69,18 @@ export class Checks {
   /**
    * @param json may be shared with other code that reads the same bodies, if that code runs after {@link judge}.
    * @param sources of variables. Without them, all texts are taken as they are.
+   * @param isRpc the request is a call of JSON-RPC, so an error in its response fails it.
    */
-  constructor(checks: readonly Check[], json = new JsonReader(), sources?: ValueSources) {
+  constructor(checks: readonly Check[], json = new JsonReader(), sources?: ValueSources, isRpc = false) {
     this.#json = json
+    this.#rpcErrors = isRpc ? failingRpcErrors(checks) : null
     this.count = checks.length
-    this.readsBody = checks.some(examinesBody)
+    this.readsBody = isRpc || checks.some(examinesBody)
     this.needsContent =
       this.readsBody ||
       checks.some(({ subject }) => subject === 'header' || subject === 'size') ||
       checks.some((check) => check.subject === 'status' && 'value' in check && typeof check.value === 'string')
-    this.maxBodyBytes = bodyBytesFor(checks)
+    this.maxBodyBytes = Math.max(bodyBytesFor(checks), isRpc ? SEARCHED_BODY_BYTES : 0)
     this.#checks = checks
     this.#variants = checks.map((check) => (sources ? compileWithValues(check, mapCheck, sources, variantOf) : null))
     this.#predicates = checks.map((check, i) => {
@@ -92,9 +106,20 @@ export class Checks {
     return this.#refused[status] === 1
   }
 
+  /** The error that the response to a call of JSON-RPC reports despite a good status; null if there is none. */
+  rpcErrorOf({ status, body }: Exchange): Text | null {
+    const kinds = this.#rpcErrors
+    if (kinds === null || body === null || status >= 300 || this.refusesStatus(status)) return null
+    // Most responses need not be parsed.
+    if (!body.includes('rror"')) return null
+    // A server of MCP may answer any call with events.
+    const messages = [body, ...eventsIn(body)].flatMap((text) => parsed(text.toString('utf8')) ?? [])
+    return rpcErrorIn(messages, kinds)
+  }
+
   /**
    * Counts the result of each check. Returns why the exchange failed, or null. If several checks fail, a wrong status
-   * takes precedence, then a wrong gRPC status, then the first failed check.
+   * takes precedence, then an error of JSON-RPC or a wrong gRPC status, then the first failed check.
    */
   judge(exchange: Exchange, passed: Float64Array, failed: Float64Array): CheckFailure | null {
     let first = -1
@@ -107,6 +132,8 @@ export class Checks {
         if (first === -1) first = i
       }
     }
+    const reported = this.#rpcErrors === null ? null : this.rpcErrorOf(exchange)
+    if (reported !== null) return { status: 0, message: reported, ...(first === -1 && { isUntested: true }) }
     if (first === -1) return null
     // The default check is the last one.
     if (first === this.#default) return { ...this.#failures[first]!(exchange), isUntested: true }
@@ -139,6 +166,10 @@ function failureOf(check: Check): (exchange: Exchange) => CheckFailure {
   if (check.subject === 'grpc-status')
     return ({ grpc }) => ({ status: 0, message: grpc == null ? formatCheck(check) : `grpc ${grpc.text}` })
   const failure = { status: 0, message: formatCheck(check) }
+  if (check.subject === 'stream') {
+    const unknown = { status: 0, message: msg('check.notMeasured', { check: failure.message }) }
+    return (exchange) => (answerFigureOf(exchange, check.figure) === null ? unknown : failure)
+  }
   if (!examinesBody(check)) return () => failure
   return (exchange) =>
     exchange.unread == null ? failure : { status: 0, message: withBodyLimit(failure.message, exchange) }
@@ -178,6 +209,8 @@ export interface Exchange {
   responseTimeMs: number
   /** Result of a gRPC call; undefined or null for every other protocol. */
   grpc?: GrpcOutcome | null
+  /** Only if a language model has streamed the response. */
+  answer?: ModelAnswer | null
 }
 
 export type Predicate = (exchange: Exchange) => boolean
@@ -203,9 +236,19 @@ function predicateOf(check: Check, json: JsonReader): Predicate {
       return (exchange) => compares(sizeOf(exchange), check.operator, check.bytes)
     case 'duration':
       return ({ responseTimeMs }) => compares(responseTimeMs, check.operator, check.ms)
+    case 'stream':
+      return (exchange) => {
+        const value = answerFigureOf(exchange, check.figure)
+        return value !== null && compares(value, check.operator, check.limit)
+      }
     case 'grpc-status':
       return ({ grpc }) => (grpc != null && check.codes.includes(grpc.code)) === (check.operator !== '!=')
   }
+}
+
+/** A text without a mean time between its tokens, such as a single one, is judged by its longest wait. */
+export function answerFigureOf({ answer }: Exchange, figure: AnswerFigure): number | null {
+  return answer?.[figure] ?? (figure === 'tokenGap' ? answer?.textGap : null) ?? null
 }
 
 function bodyPredicate(operator: TextComparison, text: string): Predicate {

@@ -108,6 +108,7 @@ export class Recorder implements LaneSink {
     bytesReceived: 0,
     responseTimeMs: 0,
     grpc: null,
+    answer: null,
   }
 
   constructor(options: RecorderOptions) {
@@ -277,6 +278,7 @@ export class Recorder implements LaneSink {
     exchange.head = head
     exchange.body = body
     exchange.grpc = grpc
+    exchange.answer = this.#details.answer
     exchange.bytesReceived = bytesReceived
     exchange.responseTimeMs = now - dueAt
     const { checks } = this.#options

@@ -1,4 +1,6 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
+import { checksOf } from '../../../shared/task/expressions/check.ts'
+import { failingRpcErrors } from '../../../shared/task/expressions/json-rpc.ts'
 import { AppError, problem, inputError, type Problem } from '../../../shared/errors.ts'
 import { mapExpectationTexts, parseExpectation } from '../../../shared/task/expressions/expect.ts'
 import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
@@ -136,13 +138,19 @@ export function pathOf({ pathname, search, href }: URL): string {
 }
 
 /** A gRPC call needs a plan only if it is not read to its end. */
-function streamOf({ request }: Workload, sources: ValueSources): Pick<CompiledRequest, 'stream'> {
+function streamOf(spec: Workload, sources: ValueSources): Pick<CompiledRequest, 'stream'> {
+  const { request } = spec
   const expect = request.expect ?? (request.hold === undefined ? 'end' : 'any')
   const mode = protocolOf(request.url) === 'grpc' && expect !== 'end' ? 'grpc' : request.stream
   if (mode === undefined) return {}
   const parsed = parseExpectation(expect)
   if (!parsed.ok) throw inputError([{ ...parsed.problem, path: 'request.expect' }])
-  const plan: StreamPlan = { mode, expect: parsed.expectation, ...(request.hold !== undefined && { isHeld: true }) }
+  const plan: StreamPlan = {
+    mode,
+    expect: parsed.expectation,
+    rpcErrors: failingRpcErrors(checksOf(spec)),
+    ...(request.hold !== undefined && { isHeld: true }),
+  }
   return { stream: withStreamValues(plan, sources) }
 }
 

@@ -1,6 +1,7 @@
 import { type Translatable, texts } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
-import { StreamTotal, type ModelAnswer } from '../../../shared/results/counting/totals/stream-total.ts'
+import { StreamTotal } from '../../../shared/results/counting/totals/stream-total.ts'
+import type { ModelAnswer } from '../../../shared/results/model-answer.ts'
 import { ExchangeDetails } from './common/exchange-details.ts'
 import type { CompiledRequest } from './common/compiled-request.ts'
 import type { LaneOptions, LaneSink } from './common/lane.ts'

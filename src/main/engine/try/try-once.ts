@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto'
+import { isRpcCall } from '../../../shared/task/expressions/json-rpc.ts'
 import { texts } from '../../../shared/messages/message.ts'
 import type { TryResult } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
@@ -171,7 +172,7 @@ async function attempt(
   const values = requestValues(spec, randomInt(2 ** 32), data)
   const request = compileRequest(spec, { ...values, token: () => token })
   const choice = await decideLane(spec, request)
-  const checks = new Checks(checksOf(spec), undefined, values)
+  const checks = new Checks(checksOf(spec), undefined, values, isRpcCall(spec.request))
   const phases: Pick<Timings, 'dnsMs' | 'connectMs' | 'tlsMs'> = { dnsMs: null, connectMs: null, tlsMs: null }
   const options = { ...optionsOf(spec, checks), tracer: tracerOf(spec), mayStillReach }
   let sent: TryResult['sent']
@@ -193,7 +194,8 @@ async function attempt(
       },
     ),
     new ContentDecoder(options.maxBodyBytes),
-    { readsBody: checks.readsBody, isStream: request.stream !== undefined },
+    checks,
+    request.stream !== undefined,
   )
   const judged = exchange === null ? [] : judgeChecks(checksOf(spec), exchange, checks.filled(FIRST))
   return {
@@ -201,6 +203,7 @@ async function attempt(
     ok: error === null && judged.every((check) => check.ok),
     status: exchange === null || exchange.status === 0 ? null : exchange.status,
     ...shownGrpcStatus(exchange),
+    ...(exchange?.answer && { answer: exchange.answer }),
     head: exchange?.head?.toString('latin1') ?? '',
     ...shownResponseBody(exchange),
     ...shownValues(valuesOfRows(values.data, FIRST), exchange),
@@ -222,20 +225,13 @@ function optionsOf(
   }
 }
 
-/** @param readsBody a check needs the body, so a body that cannot be decoded is a failure. */
-function reportOf(
-  outcome: SingleOutcome,
-  decoder: ContentDecoder,
-  { readsBody, isStream }: Record<'readsBody' | 'isStream', boolean>,
-): Report {
+/** A body that cannot be decoded is a failure if a check needs it. */
+function reportOf(outcome: SingleOutcome, decoder: ContentDecoder, checks: Checks, isStream: boolean): Report {
   if (!outcome.ok) return { exchange: null, error: outcome.error, firstByteMs: null, totalMs: outcome.totalMs }
   const { firstByteMs, totalMs, chunks: _chunks, ...response } = outcome.response
   const exchange = { ...response, responseTimeMs: totalMs, isStream }
-  const wrong = decoder.decode(exchange)
-  return {
-    exchange,
-    error: wrong !== null && readsBody ? { kind: 'protocol', ...texts({ message: wrong }) } : null,
-    firstByteMs,
-    totalMs,
-  }
+  const undecoded = decoder.decode(exchange)
+  const [kind, message] =
+    undecoded !== null && checks.readsBody ? ['protocol', undecoded] : ['check', checks.rpcErrorOf(exchange)]
+  return { exchange, error: message === null ? null : { kind, ...texts({ message }) }, firstByteMs, totalMs }
 }

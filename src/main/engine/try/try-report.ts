@@ -2,13 +2,13 @@ import { texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { msg as expressionMsg } from '../../../shared/messages/en/expressions.ts'
 import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
-import { examinesBody, formatCheck } from '../../../shared/task/expressions/check.ts'
+import { examinesBody, formatCheck, isAnswerTime } from '../../../shared/task/expressions/check.ts'
 import type { Check } from '../../../shared/task/expressions/check.ts'
 import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { grpcStatusText } from '../../../shared/task/protocol.ts'
 import { compileSelector } from '../../content/selectors.ts'
 import { JsonReader } from '../json/json-reader.ts'
-import { Checks, sizeOf } from '../measure/checks.ts'
+import { answerFigureOf, Checks, sizeOf } from '../measure/checks.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
@@ -50,6 +50,7 @@ export function lastResponse(steps: readonly TryStep[]): typeof NO_RESPONSE {
     checks,
     error,
     ...(grpcStatus && { grpcStatus }),
+    ...(last.answer && { answer: last.answer }),
     ...(sent && { sent }),
     ...(page && { page }),
     ...(values && { values }),
@@ -119,6 +120,10 @@ function actualOf(check: Check, exchange: Exchange): Text {
       return String(status)
     case 'duration':
       return `${responseTimeMs.toFixed(1)} ms`
+    case 'stream': {
+      const value = answerFigureOf(exchange, check.figure)
+      return value === null ? '' : `${Number(value.toFixed(1))}${isAnswerTime(check.figure) ? ' ms' : ''}`
+    }
     case 'size':
       return msg('value.bytes', { count: sizeOf(exchange) })
     case 'grpc-status':

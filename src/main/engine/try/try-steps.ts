@@ -204,6 +204,7 @@ function stepResultOf(spec: StepsWorkload, seen: Seen, sent: TryStep['sent']): T
     head: exchange?.head?.toString('latin1') ?? '',
     ...shownResponseBody(exchange),
     ...shownValues(values, exchange),
+    ...(exchange?.answer && { answer: exchange.answer }),
     timings,
     checks,
     extracted: valuesOf(spec, [...(ofCode?.variables ?? []), ...Object.entries(extracted)]),

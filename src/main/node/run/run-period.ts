@@ -1,5 +1,5 @@
 import type { RunPeriodView, RunView } from '../../../shared/results/run.ts'
-import type { Sample } from '../../../shared/results/sample.ts'
+import type { Sample, Tally } from '../../../shared/results/sample.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
 import { usersAt, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -149,6 +149,14 @@ function earlier(sample: Sample, ms: number): Sample {
       ...(pause && { pause: { ...pause, atMs: moved(pause.atMs), untilMs: moved(pause.untilMs) } }),
     })),
     // Threads report only the slowest requests of the whole run.
-    tally: { ...tally, ...(tally.tracing && { tracing: { ...tally.tracing, slowest: [] } }) },
+    tally: {
+      ...ofPeriod(tally),
+      ...(tally.tracing && { tracing: { ...tally.tracing, slowest: [] } }),
+      ...(tally.steps && { steps: tally.steps.map(ofPeriod) }),
+    },
   }
+}
+
+function ofPeriod<Part extends Pick<Tally, 'stream'>>(part: Part): Part {
+  return part.stream === undefined ? part : { ...part, stream: { ...part.stream, isPeriod: true } }
 }

@@ -40,6 +40,7 @@ export const engine = {
   'lane.noAnswer': 'no response in time',
   'value.bytes': '{count} bytes',
   'extract.notFound': 'nothing found for {name} ({extraction})',
+  'check.notMeasured': '{check} (the response has no such figure)',
   'extract.bodyEncoded': '{problem}; the Content-Encoding of the body cannot be decoded',
   'extract.bodyOverLimit': '{problem}; only the first {most} MiB of the body are read',
   'extract.bodyTooLarge': '{problem}; only the first MiB of the body is read',

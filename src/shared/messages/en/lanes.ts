@@ -22,7 +22,8 @@ export const lanes = {
   'http2Failure.tableChanged': 'size of the header table changed within a block',
   'http2Failure.indexInvalid': 'invalid header index',
   'http2Failure.tableTooLarge': 'header table larger than allowed',
-  'connection.closedKeptAlive': 'kept-alive connection closed by the server instead of a response',
+  'connection.closedKeptAlive':
+    'kept-alive connection closed by the server instead of a response. If that is its habit, use --no-keepalive',
   'connection.closedWithoutResponse': 'connection closed without a response',
   'httpFailure.statusLine': 'bad status line',
   'httpFailure.http2': 'HTTP/2 response; use --http2',

@@ -102,6 +102,8 @@ export const request = {
   'protocol.useChecks': 'Use checks. If the response is a stream, add stream: sse or stream: chunks.',
   'stream.expectUnsupported': 'stream: {stream} does not support the expectation {expectation}.',
   'stream.redirects': 'A stream does not follow redirects.',
+  'stream.checkOnly': 'This check needs the streamed answer of a language model.',
+  'stream.checkMove': 'Add stream: sse to the request, or remove the check.',
   'stream.head': 'The response to HEAD has no content.',
   'grpc.headerReserved': '{name} is set automatically over gRPC.',
   'grpc.timeout': 'Remove it; set transport.timeout.',

@@ -2,6 +2,10 @@ import { CONFIG_FILE, withAdvice, type Wording } from './wording.ts'
 
 /** Failures, warnings and verdicts of runs and capacity searches. */
 export const runWording: Wording = {
+  ...withAdvice(['connection.closedKeptAlive'], {
+    en: ['use --no-keepalive', 'turn off “Reuse connections”'],
+    'zh-CN': ['请使用 --no-keepalive', '请关闭“复用连接”'],
+  }),
   ...withAdvice(
     [
       'warning.connections',

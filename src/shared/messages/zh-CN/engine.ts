@@ -38,6 +38,7 @@ export const engine: Record<keyof typeof english, string> = {
   'lane.noAnswer': '未及时响应',
   'value.bytes': '{count}字节',
   'extract.notFound': '未找到{name}（{extraction}）',
+  'check.notMeasured': '{check}（响应中没有这个数值）',
   'extract.bodyEncoded': '{problem}；无法解码响应体的 Content-Encoding',
   'extract.bodyOverLimit': '{problem}；只读取响应体的前 {most} MiB',
   'extract.bodyTooLarge': '{problem}；只读取响应体的前 1 MiB',

@@ -17,7 +17,7 @@ export const lanes: Record<keyof typeof english, string> = {
   'http2Failure.tableChanged': '头块中间更改了头部表大小',
   'http2Failure.indexInvalid': '头部索引没有对应项',
   'http2Failure.tableTooLarge': '头部表超过允许的大小',
-  'connection.closedKeptAlive': '保持的连接被服务器关闭，没有响应',
+  'connection.closedKeptAlive': '保持的连接被服务器关闭，没有响应。如果服务器总是如此，请使用 --no-keepalive',
   'connection.closedWithoutResponse': '连接关闭，没有响应',
   'httpFailure.statusLine': '状态行无效',
   'httpFailure.http2': '服务器以 HTTP/2 响应，请使用 --http2',

@@ -99,6 +99,8 @@ export const request: Record<keyof typeof english, string> = {
   'protocol.useChecks': '请使用 checks。若响应是流，请添加 stream: sse 或 stream: chunks。',
   'stream.expectUnsupported': 'stream: {stream} 不能使用{expectation}。',
   'stream.redirects': '流不跟随重定向。',
+  'stream.checkOnly': '这个检查需要以流的方式读取的语言模型回答。',
+  'stream.checkMove': '请为请求添加 stream: sse，或删除这个检查。',
   'stream.head': 'HEAD 的响应没有内容。',
   'grpc.headerReserved': '{name}由 gRPC 自行设置。',
   'grpc.timeout': '请删除；请设置 transport.timeout。',

@@ -22,6 +22,7 @@ import { didYouMean, show } from '../../suggest.ts'
  *     $.id is number · $.items length > 0 · $.tags includes "new" (json-test.ts)
  *     css "h1" == "Cart" · xpath "count(//item)" > 0 (selector.ts; one match suffices)
  *     size < 10kb · duration < 500ms
+ *     stream.firstText < 1s · stream.tokensPerSecond > 20 (the answer of a language model)
  *     grpc-status == OK · grpc-status in OK,NOT_FOUND (over grpc://; names or numbers)
  *
  * {@link parseCheck} parses it, {@link formatCheck} writes the canonical form, which parses to the same check.
@@ -37,6 +38,7 @@ export type Check =
   | ({ subject: 'markup'; selector: Selector } & ValueComparison)
   | { subject: 'size'; operator: Comparison; bytes: number }
   | { subject: 'duration'; operator: Comparison; ms: number }
+  | { subject: 'stream'; figure: AnswerFigure; operator: Comparison; limit: number }
   | { subject: 'grpc-status'; operator: '==' | '!=' | 'in'; codes: number[] }
 
 /** A comparison of one value, which comes from a JSON body or was extracted by a step (see `condition.ts`). */
@@ -45,6 +47,11 @@ export type ValueComparison =
   | { operator: Comparison; value: string | number | boolean | null; digits?: string; isUntyped?: true }
   | { operator: 'contains' | 'not contains' | 'matches' | 'not matches'; text: string }
   | { operator: 'exists' | 'not exists' }
+
+const ANSWER_TIMES = ['firstText', 'tokenGap', 'textGap'] as const
+/** The figures of one answer of a language model, under the names of their thresholds. */
+export const ANSWER_FIGURES = [...ANSWER_TIMES, 'tokensPerSecond', 'tokens', 'promptTokens'] as const
+export type AnswerFigure = (typeof ANSWER_FIGURES)[number]
 
 export type Comparison = '==' | '!=' | '<' | '<=' | '>' | '>='
 /**
@@ -77,6 +84,7 @@ export function parseCheck(expression: string): ParsedCheck {
   if (text.length > MAX_LENGTH) return refuse(msg('check.tooLong', { most: MAX_LENGTH }), msg('check.shorten'))
   if (text.startsWith('$')) return parseJson(text)
   const [, word = '', rest = ''] = /^([^\s=!<>]*)\s*([^]*)$/.exec(text) ?? []
+  if (isAnswerCheck(word)) return parseAnswer(word, rest)
   switch (word.toLowerCase()) {
     case 'status':
       return parseStatus(rest)
@@ -119,9 +127,19 @@ export function formatCheck(check: Check): string {
       return `size ${check.operator} ${formatBytes(check.bytes)}`
     case 'duration':
       return `duration ${check.operator} ${formatTime(check.ms)}`
+    case 'stream':
+      return `stream.${check.figure} ${check.operator} ${formatAnswerLimit(check)}`
     case 'grpc-status':
       return `grpc-status ${check.operator} ${check.codes.map((code) => GRPC_STATUSES[code]).join(',')}`
   }
+}
+
+export function formatAnswerLimit({ figure, limit }: { figure: AnswerFigure; limit: number }): string {
+  return isAnswerTime(figure) ? formatTime(limit) : String(limit)
+}
+
+export function isAnswerTime(figure: string): boolean {
+  return ANSWER_TIMES.some((one) => one === figure)
 }
 
 export function examinesBody({ subject }: Check): boolean {
@@ -182,6 +200,26 @@ export function isDefaultCheck(check: Check): boolean {
 
 export function isGrpcCheck(expression: string): boolean {
   return /^\s*grpc-status\b/i.test(expression)
+}
+
+export function isAnswerCheck(expression: string): boolean {
+  return /^\s*stream\b/i.test(expression)
+}
+
+function parseAnswer(word: string, rest: string): ParsedCheck {
+  const subjects = ANSWER_FIGURES.map((one) => `stream.${one}`)
+  const figure = ANSWER_FIGURES[subjects.findIndex((one) => one.toLowerCase() === word.toLowerCase())]
+  if (figure === undefined)
+    return refuse(msg('check.subjectUnknown', { value: show(word) }), didYouMean(word, subjects))
+  const make = (operator: Comparison, limit: number): Check => ({ subject: 'stream', figure, operator, limit })
+  return isAnswerTime(figure)
+    ? parseAmount(rest, `stream.${figure} < 500ms`, parseTime, make)
+    : parseAmount(
+        rest,
+        `stream.${figure} > 20`,
+        (text) => (/^\d{1,9}(\.\d{1,3})?$/.test(text) ? Number(text) : null),
+        make,
+      )
 }
 
 function parseGrpcStatus(rest: string): ParsedCheck {

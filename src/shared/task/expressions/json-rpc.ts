@@ -1,4 +1,22 @@
+import type { RequestSpec } from '../task.ts'
+import { formatJsonPath } from './json-path.ts'
+import type { Check } from './check.ts'
+
 /** How a response of JSON-RPC reports a failure: by its `error`, or for a tool of MCP by `result.isError`. */
 export const RPC_ERRORS = ['error', 'isError'] as const
 
 export type RpcError = (typeof RPC_ERRORS)[number]
+
+/** Whether the request is a call of JSON-RPC whose response is read as a whole. Streams look at each of their events. */
+export function isRpcCall({ body, send, stream }: RequestSpec): boolean {
+  return stream === undefined && /"jsonrpc"\s*:/.test(body ?? send ?? '')
+}
+
+/** The kinds of errors that fail a request. A check that names one decides about it, as it does for a status. */
+export function failingRpcErrors(checks: readonly Check[]): RpcError[] {
+  const named = checks.flatMap((check) => {
+    const text = check.subject === 'json' ? formatJsonPath(check.path) : check.subject === 'body' ? check.text : ''
+    return text.split(/\W+/)
+  })
+  return RPC_ERRORS.filter((kind) => !named.includes(kind))
+}

@@ -1,5 +1,5 @@
 import { codeOfStep, flowCode, hasStepCode } from '../code.ts'
-import { checksOf, formatCheck, isGrpcCheck } from '../expressions/check.ts'
+import { checksOf, formatCheck, isAnswerCheck, isGrpcCheck } from '../expressions/check.ts'
 import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
@@ -72,13 +72,16 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
  */
 export function stepTasks(spec: Workload): Workload[] {
   const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec
-  const ofHttp = spec.checks.filter((text) => !isGrpcCheck(text))
+  const hasStream = steps?.some(({ request }) => request.stream !== undefined) === true
+  // Without any stream, a check of answers stays with all steps, which refuse it.
+  const fits = (step: StepSpec, check: string): boolean =>
+    isGrpcCheck(check) ? callsGrpc(step) : !isAnswerCheck(check) || step.request.stream !== undefined || !hasStream
   return steps === undefined
     ? [spec]
     : steps.map((step, i) => ({
         ...withOwnAuth(task, step.auth),
         request: step.request,
-        checks: [...(step.checks ?? []), ...(callsGrpc(step) ? spec.checks : ofHttp)],
+        checks: [...(step.checks ?? []), ...spec.checks.filter((check) => fits(step, check))],
         ...(codeOfStep(spec, i, 'after').length > 0 && { code: { after: '' } }),
         ...(step.follow === false || step.request.stream !== undefined || callsGrpc(step)
           ? { transport: { ...spec.transport, follow: false } }

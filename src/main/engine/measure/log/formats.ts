@@ -5,8 +5,19 @@ import { K6_CSV, K6_CSV_HEADER, K6_JSON, type MeasurementFormat } from './k6-for
 /** `resent`: the server closed the connection or refused the stream. The next attempt has a line of its own. */
 export type LoggedErrorKind = ErrorKind | 'cancelled' | 'resent'
 
+/** Only the answers of language models have these. In CSV they come last, so that the other columns keep their places. */
+const OF_ANSWERS = [
+  'first_text_ms',
+  'token_gap_ms',
+  'text_gap_ms',
+  'tokens_per_second',
+  'tokens',
+  'prompt_tokens',
+] as const
+const NO_ANSWER = `${','.repeat(OF_ANSWERS.length - 1)}\n`
+
 /** One request as the log shows it, without secrets. Times are ms. Null: does not apply. */
-export interface RequestLine {
+export interface RequestLine extends Partial<Record<(typeof OF_ANSWERS)[number], number | null>> {
   /** ISO 8601, UTC. */
   time: string
   run: string
@@ -47,7 +58,7 @@ export const LOG_FORMATS: Record<LogFormatName, LogFormat> = {
     extensions: ['csv'],
     header:
       'time,run,scenario,user,iteration,step,method,url,status,total_ms,blocked_ms,dns_ms,connect_ms,tls_ms,' +
-      'waiting_ms,receiving_ms,bytes_sent,bytes_received,error_kind,error\n',
+      `waiting_ms,receiving_ms,bytes_sent,bytes_received,error_kind,error,${OF_ANSWERS.join(',')}\n`,
     write: csvLine,
   },
   jsonl: { extensions: ['jsonl', 'ndjson', 'json'], header: '', write: jsonLine },
@@ -58,7 +69,7 @@ export const LOG_FORMATS: Record<LogFormatName, LogFormat> = {
 /** @param hasNodes whether the lines name their node. The formats of k6 have it among their tags. */
 export function headerOf(format: LogFormatName, hasNodes: boolean): string {
   const { header, write } = LOG_FORMATS[format]
-  return hasNodes && write !== undefined ? header.replace('\n', ',node\n') : header
+  return hasNodes && write !== undefined ? header.replace(',error,', ',error,node,') : header
 }
 
 function jsonLine(line: RequestLine, node?: string): string {
@@ -88,7 +99,8 @@ function csvLine(line: RequestLine, node?: string): string {
     line.bytes_sent,
     line.bytes_received,
     line.error_kind,
-    node === undefined ? `${cell(line.error)}\n` : `${cell(line.error)},${cell(node)}\n`,
+    node === undefined ? cell(line.error) : `${cell(line.error)},${cell(node)}`,
+    line.tokens === undefined ? NO_ANSWER : `${OF_ANSWERS.map((name) => line[name]).join(',')}\n`,
   ].join(',')
 }
 

@@ -50,6 +50,7 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
     done(dueAt, sentAt, headAt, now, status, bytes, head, body, n, ...more) {
       const request = take(n)
       log.refusal = null
+      if (request !== undefined) request.answer = sink.detailsOf?.(n)?.answer ?? null
       sink.done(dueAt, sentAt, headAt, now, status, bytes, head, body, n, ...more)
       if (request === undefined) return
       request.headAt = headAt
@@ -65,6 +66,7 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
     failed(dueAt, sentAt, now, kind, message, bytes, n) {
       const request = take(n) ?? begin(dueAt, sentAt, n)
       request.bytesReceived = bytes
+      if (sentAt > 0) request.answer = sink.detailsOf?.(n)?.answer ?? null
       log.ended(request, now, { kind, message })
       sink.failed(dueAt, sentAt, now, kind, message, bytes, n)
     },

@@ -1,4 +1,5 @@
 import { english, type Text } from '../../../../shared/messages/message.ts'
+import type { ModelAnswer } from '../../../../shared/results/model-answer.ts'
 import type { Scrub } from '../../request/scrubber.ts'
 import type { AnsweredChallenge } from '../../transport/common/answered-challenge.ts'
 import type { LoggedErrorKind, RequestLine } from './formats.ts'
@@ -55,6 +56,7 @@ export class LoggedRequest {
   opening: { lookingUp: number; connecting: number; tlsHandshaking: number } | null = null
   bytesSent: number | null = 0
   bytesReceived: number | null = 0
+  answer: ModelAnswer | null = null
 }
 
 /** Turns the requests of one thread into lines, and passes them on in batches. */
@@ -97,7 +99,7 @@ export class RequestLog {
     for (const batch of this.#batches) {
       if (failure === null && batch.failedOnly) continue
       this.#beginBatch()
-      line ??= this.#lineOf(request, now, failure)
+      line ??= withAnswer(this.#lineOf(request, now, failure), request.answer)
       if (batch.format.write !== undefined) batch.add(batch.format.write(line, batch.node))
       // The WebSockets and gRPC calls of a script have metrics of their own.
       else if (request.tags === null || !/^(ws|grpc)s?:/i.test(request.url)) {
@@ -185,6 +187,20 @@ export class RequestLog {
     if (start !== this.#second.start) this.#second = { start, text: new Date(start).toISOString().slice(0, -4) }
     this.#time = { ms, text: `${this.#second.text}${String(ms - start).padStart(3, '0')}Z` }
     return this.#time.text
+  }
+}
+
+function withAnswer(line: RequestLine, answer: ModelAnswer | null): RequestLine {
+  if (answer === null) return line
+  const { firstText, tokenGap, textGap, tokensPerSecond, tokens, promptTokens } = answer
+  return {
+    ...line,
+    first_text_ms: firstText && rounded(firstText),
+    token_gap_ms: tokenGap && rounded(tokenGap),
+    text_gap_ms: textGap && rounded(textGap),
+    tokens_per_second: tokensPerSecond && rounded(tokensPerSecond),
+    tokens,
+    prompt_tokens: promptTokens,
   }
 }
 

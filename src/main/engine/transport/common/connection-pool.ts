@@ -120,10 +120,10 @@ export class ConnectionPool<C extends Pooled & { above: C | null; below: C | nul
    * Stops using a connection after its last response, and waits for the server to close it. The side that closes first
    * keeps the port in TIME_WAIT. If we closed first, local ports would run out at about 470 connections a second.
    */
-  retire(connection: C, now: number): void {
+  retire(connection: C, now: number, lingerMs: number = LINGER_MS): void {
     this.withdraw(connection)
     this.lingering++
-    connection.linger(now + Math.min(LINGER_MS, this.timeoutMs))
+    connection.linger(now + Math.min(lingerMs, this.timeoutMs))
     if (connection.ended || this.lingering > MAX_LINGERING) this.discard(connection)
     else this.wheel.reschedule(connection, now)
   }

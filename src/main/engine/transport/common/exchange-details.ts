@@ -1,4 +1,4 @@
-import type { ModelAnswer } from '../../../../shared/results/counting/totals/stream-total.ts'
+import type { ModelAnswer } from '../../../../shared/results/model-answer.ts'
 import type { CompiledRequest, RequestParts } from './compiled-request.ts'
 
 /** A request as it was sent: the HTTP/1.1 message as binary text, or its parts. */

@@ -1,4 +1,4 @@
-import type { ModelAnswer } from '../../../../shared/results/counting/totals/stream-total.ts'
+import type { ModelAnswer } from '../../../../shared/results/model-answer.ts'
 import type { Failure } from './failure.ts'
 import type { Holder } from './holder.ts'
 

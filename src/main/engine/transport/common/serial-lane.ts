@@ -28,6 +28,8 @@ export interface SerialConnection extends Pooled {
   readonly failure?: Failure | null
   /** Set if the response goes on as a held stream. */
   readonly holder?: Holder | null
+  /** Its last response was streamed by a language model. */
+  readonly hasAnswer?: boolean
   /** The beginning of a response has been read. */
   readonly hasResponse: boolean
   /**
@@ -75,6 +77,9 @@ export interface SerialOwner {
   lost(connection: SerialConnection): void
 }
 
+/** A server that closes a connection because of its last response does so within this time. */
+const WATCH_MS = 250
+
 type LinkedConnection = SerialConnection & { above: SerialConnection | null; below: SerialConnection | null }
 
 /** Starts opening a connection, which must be established before `deadline`. */
@@ -94,6 +99,11 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
    * request has been lost that way, connections are not reused, because a POST could not be sent again.
    */
   private reuse: 'untried' | 'works' | 'fails' = 'untried'
+  /**
+   * Whether a connection has stayed open after the answer of a language model. llama.cpp closes these without notice, but
+   * no others. Until that is known they are only watched, so that no request is lost to find out.
+   */
+  private outlivesAnswers = false
   private readonly expire = (connection: SerialConnection): void => this.expired(connection)
 
   /** @param ahead false: opening a connection is part of an iteration, so none are opened in advance. */
@@ -178,7 +188,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     if (connection.responses > 1) this.reuse = 'works'
     const mayReuse = reusable && this.options.keepAlive && this.reuse !== 'fails' && !this.closed
     if (holder != null) this.queue.mayOpen()
-    else if (mayReuse && connection.phase !== 'closed') this.free(connection)
+    else if (mayReuse && connection.phase !== 'closed') this.reuseOrWatch(connection, now)
     else if (connection.phase !== 'closed') this.retire(connection, now)
     this.sink.idle(now)
     this.readAt = 0
@@ -265,6 +275,12 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     })
   }
 
+  private reuseOrWatch(connection: SerialConnection, now: number): void {
+    if (this.outlivesAnswers || connection.hasAnswer !== true) return this.free(connection)
+    this.pool.retire(connection, now, WATCH_MS)
+    this.queue.mayOpen()
+  }
+
   private free(connection: SerialConnection): void {
     if (this.userOf === null && this.queue.hasSurplus) return this.renew(connection)
     if (this.queue.size === 0 && connection.renewAt > 0) return this.pool.release(connection)
@@ -343,6 +359,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     } else if (connection.phase === 'lingering' || connection.phase === 'idle') {
       // The connection stayed open until its deadline, so reusing connections is worth another try.
       if (this.reuse === 'fails') this.reuse = 'untried'
+      this.outlivesAnswers ||= connection.hasAnswer === true
       this.pool.discard(connection)
     } else {
       const { response, wholeResponse } = this.queue.timeouts

@@ -111,6 +111,10 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
     this.reader = reader === null ? null : reader()
   }
 
+  get hasAnswer(): boolean {
+    return this.reader?.answer != null
+  }
+
   onStatus(status: number): boolean {
     this.collector = this.owner.collectorFor(status, this.n)
     this.status = status

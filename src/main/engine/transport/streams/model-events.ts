@@ -1,5 +1,6 @@
 import type { Text } from '../../../../shared/messages/message.ts'
-import type { ModelAnswer, StreamCounter } from '../../../../shared/results/counting/totals/stream-total.ts'
+import type { StreamCounter } from '../../../../shared/results/counting/totals/stream-total.ts'
+import type { ModelAnswer } from '../../../../shared/results/model-answer.ts'
 import type { RpcError } from '../../../../shared/task/expressions/json-rpc.ts'
 import { fields, parsed, type Fields } from './event-fields.ts'
 import { FINISHED, hidesReasoning, isLast, MORE_REASONING, MORE_TEXT, NOTABLE, OF_MODEL } from './model-formats.ts'

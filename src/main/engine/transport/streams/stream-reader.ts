@@ -1,5 +1,6 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
-import type { ModelAnswer, StreamCounter } from '../../../../shared/results/counting/totals/stream-total.ts'
+import type { StreamCounter } from '../../../../shared/results/counting/totals/stream-total.ts'
+import type { ModelAnswer } from '../../../../shared/results/model-answer.ts'
 import type { CompiledRequest, RequestSource, StreamPlan } from '../common/compiled-request.ts'
 import type { Failure } from '../common/failure.ts'
 import type { Holder } from '../common/holder.ts'

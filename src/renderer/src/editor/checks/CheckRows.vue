@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { ANSWER_FIGURES } from '../../../../shared/task/expressions/check.ts'
 import type { Protocol } from '../../../../shared/task/protocol.ts'
 import ActionMenu from '../../components/ActionMenu.vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
@@ -30,6 +31,7 @@ const { t } = useText()
 const subjects = computed(() => CHECK_SUBJECTS.map((value) => ({ value, label: t(`check.${value}`) })))
 const operatorsOf = (subject: CheckSubject): { value: string; label: string }[] =>
   CHECK_OPERATORS[subject].map((value) => ({ value, label: t(`operator.${value}` as TextKey) }))
+const figures = computed(() => ANSWER_FIGURES.map((value) => ({ value, label: t(`check.stream.${value}`) })))
 const isCode = ({ subject }: CheckRow): boolean => ['body', 'json', 'css', 'xpath', 'header', 'text'].includes(subject)
 
 /** The subjects offered for a new check: only the parts of a response that exist in this protocol. */
@@ -37,6 +39,7 @@ const offers = computed(() =>
   subjects.value
     .filter(({ value }) => {
       if (value === 'grpc-status') return props.protocol === 'grpc'
+      if (value === 'stream') return props.protocol === 'http'
       return props.protocol !== 'tcp' || (value !== 'status' && value !== 'header')
     })
     .map(({ value, label }) => ({
@@ -83,6 +86,12 @@ const offers = computed(() =>
         :path="`${path}[${i}]`"
         :label="t(`check.${row.subject}`)"
         :placeholder="QUERY_EXAMPLES[row.subject]"
+      />
+      <ChoiceSelect
+        v-else-if="row.subject === 'stream'"
+        v-model="row.name"
+        :options="figures"
+        :label="t('check.figure')"
       />
       <ChoiceSelect
         v-if="row.subject !== 'text'"
@@ -134,7 +143,7 @@ const offers = computed(() =>
   gap: 8px;
   align-items: start;
 }
-.check:is(.header, .json, .css, .xpath) {
+.check:is(.header, .json, .css, .xpath, .stream) {
   grid-template-columns: 120px minmax(0, 1fr) 110px minmax(0, 1fr) 28px;
 }
 .text .value {
@@ -154,11 +163,11 @@ const offers = computed(() =>
 }
 /* In a narrow card, the operator and the value move to a second line. */
 @container (max-width: 560px) {
-  .check:is(.header, .json, .css, .xpath) {
+  .check:is(.header, .json, .css, .xpath, .stream) {
     grid-template-columns: 120px minmax(0, 1fr) 28px;
     padding-bottom: 4px;
   }
-  .check:is(.header, .json, .css, .xpath) .operator {
+  .check:is(.header, .json, .css, .xpath, .stream) .operator {
     grid-row: 2;
   }
 }

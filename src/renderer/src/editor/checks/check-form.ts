@@ -1,4 +1,10 @@
-import { parseCheck, type Check, type ValueComparison } from '../../../../shared/task/expressions/check.ts'
+import {
+  formatAnswerLimit,
+  isAnswerTime,
+  parseCheck,
+  type Check,
+  type ValueComparison,
+} from '../../../../shared/task/expressions/check.ts'
 import { GRPC_STATUSES } from '../../../../shared/task/protocol.ts'
 import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
 import { formatJsonTest, isJsonTest } from '../../../../shared/task/expressions/json-test.ts'
@@ -6,7 +12,7 @@ import { formatBytes, formatTime } from '../../../../shared/quantity.ts'
 import { hasVariables } from '../../../../shared/task/expressions/template-text.ts'
 import { selectorDetail, selectorText } from './selector-form.ts'
 
-/** A check as form fields. `name` is the header, path or selector. The subject `text` is an expression typed by hand. */
+/** A check as form fields. `name` is the header, path, selector or figure. The subject `text` is an expression typed by hand. */
 export interface CheckRow {
   subject: CheckSubject
   name: string
@@ -25,6 +31,7 @@ export type CheckSubject =
   | 'xpath'
   | 'header'
   | 'size'
+  | 'stream'
   | 'grpc-status'
   | 'text'
 
@@ -37,6 +44,7 @@ export const CHECK_SUBJECTS: readonly CheckSubject[] = [
   'body',
   'header',
   'size',
+  'stream',
   'grpc-status',
   'text',
 ]
@@ -68,6 +76,7 @@ export const CHECK_OPERATORS: Record<CheckSubject, readonly string[]> = {
   xpath: VALUES,
   header: [...TEXTS, 'exists', 'not exists'],
   size: COMPARISONS,
+  stream: COMPARISONS,
   'grpc-status': ['==', '!=', 'in'],
   text: [''],
 }
@@ -81,11 +90,12 @@ const FIRST_VALUES: Record<CheckSubject, string> = {
   xpath: '',
   header: '',
   size: '10kb',
+  stream: '1s',
   'grpc-status': 'OK',
   text: 'status == 200',
 }
 
-const FIRST_NAMES: Partial<Record<CheckSubject, string>> = { header: 'content-type', json: '$.ok' }
+const FIRST_NAMES: Partial<Record<CheckSubject, string>> = { header: 'content-type', json: '$.ok', stream: 'firstText' }
 
 export function newCheck(subject: CheckSubject): CheckRow {
   return {
@@ -128,6 +138,8 @@ export function checkText({ subject, name, operator, value, detail = '' }: Check
       return `${subject} ${operator} ${value}`
     case 'duration':
       return `duration ${operator} ${/^[\d.]+$/.test(value.trim()) ? `${value.trim()}ms` : value}`
+    case 'stream':
+      return `stream.${name} ${operator} ${isAnswerTime(name) && /^[\d.]+$/.test(value.trim()) ? `${value.trim()}ms` : value}`
     case 'size':
       return `size ${operator} ${/^\d+$/.test(value.trim()) ? `${value.trim()}b` : value}`
     case 'body':
@@ -179,6 +191,8 @@ function rowOf(check: Check): CheckRow {
       return { ...row, value: check.codes.map((code) => GRPC_STATUSES[code]).join(', ') }
     case 'duration':
       return { ...row, value: formatTime(check.ms) }
+    case 'stream':
+      return { ...row, name: check.figure, value: formatAnswerLimit(check) }
     case 'size':
       return { ...row, value: formatBytes(check.bytes) }
     case 'json':

@@ -17,7 +17,7 @@ export const MEMBERS: Record<string, string> = {
   'pm.request.body': 'mode; bytes(); toString(); raw; urlencoded; formdata; update(body); isEmpty()',
   'pm.request.body.urlencoded': 'add(field); upsert(field); remove(name); clear(); get(name); one(name); has(name, value); all(); count(); idx(index); each(visit); map(convert); filter(matches); find(matches); toObject(); toString()',
   'pm.request.body.formdata': 'add(field); upsert(field); remove(name); clear(); get(name); one(name); has(name, value); all(); count(); idx(index); each(visit); map(convert); filter(matches); find(matches); toObject(); toString()',
-  'pm.response': 'code; status; statusCode; headers; cookies; text(); json(reviver); stream; responseTime; responseSize; reason(); size(); to',
+  'pm.response': 'code; status; statusCode; headers; cookies; text(); json(reviver); stream; responseTime; answer; responseSize; reason(); size(); to',
   'pm.response.headers': 'get(name); one(name); has(name, value); all(); count(); idx(index); each(visit); map(convert); filter(matches); find(matches); toObject(); toString()',
   'pm.response.cookies': 'get(name); one(name); has(name, value); all(); count(); idx(index); each(visit); map(convert); filter(matches); find(matches); toObject(); toString()',
   'pm.test': 'skip(name, check)',

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { answerText } from '../../../../shared/results/model-answer.ts'
 import { computed, ref, watch } from 'vue'
 import { bytes, latency } from '../../../../shared/format.ts'
 import type { Protocol } from '../../../../shared/task/protocol.ts'
@@ -146,6 +147,7 @@ const shownValue = computed(() =>
       <ChoiceSelect v-if="turns.length > 1" v-model="turn" plain :options="turns" :label="t('try.turns')" />
       <span v-if="attempt" class="dim">{{ trying ? t('editor.trying') : ago(attempt.at, now, language) }}</span>
       <span v-if="phases" class="dim">{{ phases }}</span>
+      <span v-if="response?.answer" class="dim">{{ answerText(response.answer) }}</span>
       <IconButton
         v-if="response || isLarge"
         class="enlarge"

@@ -2,6 +2,7 @@ import { roundedRate } from '../../../format.ts'
 import type { StreamDistribution } from '../../../task/thresholds/stream-threshold.ts'
 import type { Stat, StepFigures } from '../../../task/thresholds/threshold.ts'
 import { Histogram, readCells, type Cells } from '../../histogram.ts'
+import type { ModelAnswer } from '../../model-answer.ts'
 import type { HeldTally, StreamTally } from '../../sample.ts'
 import type { StreamResult, TokenLength } from '../../summary.ts'
 import { distributionOf, shownMs, statMs } from './time-figures.ts'
@@ -21,22 +22,6 @@ const TOKEN_COUNTS = ['tokens', 'promptTokens', 'cachedTokens', 'arrivedTokens']
 
 type TokenCounts = Partial<Record<(typeof TOKEN_COUNTS)[number], number | null>>
 
-/** The figures of one answer of a language model. Times are in ms. Null: the stream did not tell. */
-export interface ModelAnswer {
-  /** From the actual send to the first generated text (TTFT). */
-  firstText: number | null
-  /** The mean time between its tokens (ITL). */
-  tokenGap: number | null
-  /** The longest wait between two events with text. */
-  textGap: number | null
-  tokensPerSecond: number | null
-  /** With those of reasoning. */
-  tokens: number | null
-  /** With the cached ones. */
-  promptTokens: number | null
-  cachedTokens: number | null
-}
-
 /** Receives what is measured of a response while it is streamed. Times are in ms. */
 export interface StreamCounter {
   /** An event, a chunk or a message has arrived, `ms` after the send or after the one before. */
@@ -54,6 +39,7 @@ export interface StreamCounter {
 export interface ReadStream {
   chunks: number
   counts: TokenCounts
+  isPeriod: boolean
   held: HeldTally | null
   cells: (readonly [(typeof HISTOGRAMS)[number], Cells])[]
 }
@@ -63,7 +49,7 @@ export function readStream(tally: StreamTally): ReadStream {
   const cells = HISTOGRAMS.flatMap((name) =>
     tally[name] === undefined ? [] : [[name, readCells(tally[name])] as const],
   )
-  return { chunks: tally.chunks, counts: tally, held: tally.held ?? null, cells }
+  return { chunks: tally.chunks, counts: tally, isPeriod: tally.isPeriod === true, held: tally.held ?? null, cells }
 }
 
 /** The measurements of streamed responses. Histograms hold thousandths: of a millisecond, a token or a token per second. */
@@ -74,6 +60,7 @@ export class StreamTotal implements StreamCounter {
   promptTokens: number | null = null
   cachedTokens: number | null = null
   arrivedTokens: number | null = null
+  #isPeriod = false
   /** Null unless users hold connections. `open` means something only in the total of a single second. */
   held: HeldTally | null = null
   /** Only in the total of a run, where `OpenConnections` sets them. They are neither merged nor encoded. */
@@ -105,6 +92,11 @@ export class StreamTotal implements StreamCounter {
 
   recordTextWait(first: boolean, ms: number): void {
     ;(first ? this.silence : this.textGap).record(thousandths(ms))
+  }
+
+  /** The generated tokens. A period has few whole answers, so those that end in it would give a rough rate. */
+  get answerTokens(): number | null {
+    return this.#isPeriod && this.tokens !== null ? this.arrivedTokens : this.tokens
   }
 
   /** The values of a figure. Silent responses have waited for a first text if others show that a model answers. */
@@ -141,7 +133,8 @@ export class StreamTotal implements StreamCounter {
     this.fromWarmup = fromWarmup
   }
 
-  add({ chunks, counts, held, cells }: ReadStream): void {
+  add({ chunks, counts, isPeriod, held, cells }: ReadStream): void {
+    this.#isPeriod ||= isPeriod
     this.chunks += chunks
     this.#addHeld(held)
     this.#addTokens(counts)
@@ -149,6 +142,7 @@ export class StreamTotal implements StreamCounter {
   }
 
   merge(other: StreamTotal): void {
+    this.#isPeriod ||= other.#isPeriod
     this.chunks += other.chunks
     this.#addTokens(other)
     this.#addHeld(other.held)
@@ -175,7 +169,17 @@ export class StreamTotal implements StreamCounter {
 
   /** @param seconds the duration of the run, without its warm-up. */
   result(seconds: number): StreamResult {
-    const { chunks, tokens, promptTokens, cachedTokens, tokenGap, textGap, held, mostOpen, fromWarmup } = this
+    const {
+      chunks,
+      answerTokens: tokens,
+      promptTokens,
+      cachedTokens,
+      tokenGap,
+      textGap,
+      held,
+      mostOpen,
+      fromWarmup,
+    } = this
     const firstText = this.valuesOf('firstText')
     const { tokensPerSecond: speed, answerLength, promptLength } = this
     const rateOf = (count: number): number => (seconds > 0 ? roundedRate(count / seconds) : 0)
@@ -218,7 +222,7 @@ export class StreamTotal implements StreamCounter {
 /** The values for thresholds; nothing if no response was streamed. */
 export function streamFigures(total: StreamTotal | null | undefined): Pick<StepFigures, 'stream'> {
   if (total == null) return {}
-  const { chunks, tokens, promptTokens, held, mostOpen } = total
+  const { chunks, answerTokens: tokens, promptTokens, held, mostOpen } = total
   const ofHeld = { open: held && mostOpen, lost: held && held.lost }
   return {
     stream: { chunks, tokens, promptTokens, ...ofHeld, stat: (name, stat) => statMs(total.valuesOf(name), stat) },

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { LOG_FORMATS, type RequestLine } from '../../../../../src/main/engine/measure/log/formats.ts'
+import { headerOf, LOG_FORMATS, type RequestLine } from '../../../../../src/main/engine/measure/log/formats.ts'
 import { LogMasking } from '../../../../../src/main/engine/measure/log/log-masking.ts'
 import { loggedSink } from '../../../../../src/main/engine/measure/log/logged-sink.ts'
 import { RequestLog } from '../../../../../src/main/engine/measure/log/request-log.ts'
@@ -50,8 +50,24 @@ test('a line has the phases and sizes of its request, and is passed on while the
     },
   ])
   const [header, row] = parseCsv(LOG_FORMATS.csv.header + LOG_FORMATS.csv.write(lines[0]!), ',').rows
-  expect(header).toEqual(Object.keys(lines[0]!))
-  expect(row).toEqual(Object.values(lines[0]!).map((value) => String(value ?? '')))
+  expect(header!.slice(0, -6)).toEqual(Object.keys(lines[0]!))
+  expect(row).toEqual(header!.map((name) => String(lines[0]![name as keyof RequestLine] ?? '')))
+})
+
+test('the line of an answer has its figures, in CSV after the node', () => {
+  const answer = { firstText: 300, tokenGap: 20, textGap: 25, tokensPerSecond: 50, tokens: 9, promptTokens: null }
+  const recorder = { sent() {}, done() {}, detailsOf: () => ({ answer }) } as unknown as LaneSink
+  sink = loggedSink(recorder, log, { describe() {} })
+  sink.sent(1, 1, 70, 1)
+  sink.done(1, 1, 2, 500, 200, 900, null, null, 1)
+  log.close()
+  const [header, row] = parseCsv(headerOf('csv', true) + LOG_FORMATS.csv.write(lines[0]!, 'w1'), ',').rows
+  expect(
+    header!
+      .map((name, i) => `${name}=${row![i]}`)
+      .slice(-7)
+      .join(' '),
+  ).toBe('node=w1 first_text_ms=300 token_gap_ms=20 text_gap_ms=25 tokens_per_second=50 tokens=9 prompt_tokens=')
 })
 
 test('cancelled and unfinished requests and those without a connection get one line, dropped ones none', () => {
@@ -71,7 +87,7 @@ test('cancelled and unfinished requests and those without a connection get one l
 test('in CSV, an error stays on one line and is no formula', () => {
   sink.failed(1, 0, 5, 'other', '=A1\r\n"b"', 0, 1)
   log.close()
-  expect(LOG_FORMATS.csv.write(lines[0]!)).toMatch(/,other,"'=A1 ""b"""\n$/)
+  expect(LOG_FORMATS.csv.write(lines[0]!)).toMatch(/,other,"'=A1 ""b""",{6}\n$/)
 })
 
 test.each(['open%20sesame%2F1', 'open+sesame%2f1', ...['', 'a', 'ab'].map((before) => btoa(`${before}open sesame/1`))])(

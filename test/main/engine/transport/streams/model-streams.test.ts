@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { createServer as createHttp2Server } from 'node:http2'
+import { createServer as createTcpServer } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { ModelEvents } from '../../../../../src/main/engine/transport/streams/model-events.ts'
@@ -55,6 +56,59 @@ test.for(Object.entries(ANSWERS))('measures the first text and the tokens of %s'
   expect(model.answer).toMatchObject({ firstText: 2000, tokens: 21, tokenGap: 25, tokensPerSecond: 40 })
 })
 
+test.for<[string, ...object[]]>([
+  [
+    'OpenAI completions',
+    {
+      choices: [{ text: 'Hi' }],
+      usage: { prompt_tokens: 9, completion_tokens: 2, prompt_tokens_details: { cached_tokens: 4 } },
+    },
+  ],
+  [
+    'OpenAI responses',
+    { type: 'response.function_call_arguments.delta', delta: '{' },
+    { type: 'response.output_text.done', text: 'Hi' },
+    {
+      type: 'response.completed',
+      response: { usage: { input_tokens: 9, output_tokens: 2, input_tokens_details: { cached_tokens: 4 } } },
+    },
+  ],
+  [
+    'Anthropic',
+    {
+      type: 'message_start',
+      message: {
+        usage: { input_tokens: 3, cache_creation_input_tokens: 2, cache_read_input_tokens: 4, output_tokens: 1 },
+      },
+    },
+    { type: 'content_block_start', content_block: { type: 'tool_use' } },
+    { type: 'message_delta', usage: { output_tokens: 2 } },
+  ],
+  [
+    'Gemini',
+    {
+      candidates: [{ content: { parts: [{}, { functionCall: { name: 'a' } }] } }],
+      usageMetadata: { promptTokenCount: 9, cachedContentTokenCount: 4, thoughtsTokenCount: 2 },
+    },
+  ],
+  [
+    "llama.cpp's chat",
+    { choices: [{ delta: { tool_calls: [{ index: 0 }] } }] },
+    { choices: [{ delta: {} }], timings: { cache_n: 4, prompt_n: 5, predicted_n: 2 } },
+  ],
+  [
+    "llama.cpp's completion",
+    { content: 'Hi', stop: false, tokens_predicted: 1 },
+    { content: '', stop: true, tokens_predicted: 2, tokens_evaluated: 9, timings: { cache_n: 4 } },
+  ],
+])('finds the one text, the prompt and its cached part in %s', ([, ...events]) => {
+  const total = new StreamTotal()
+  const model = new ModelEvents(0, [total])
+  for (const event of events) model.read(JSON.stringify(event), 100)
+  expect(model.answer).toMatchObject({ firstText: 100, tokens: 2, promptTokens: 9, cachedTokens: 4 })
+  expect(total.arrivedTokens).toBe(1)
+})
+
 test.for([
   ['{"type":"error","error":{"message":"Overloaded"}}', 'Overloaded'],
   ['{"type":"response.failed","response":{"error":{"message":"no"}}}', 'no'],
@@ -94,6 +148,16 @@ test.for([
   })
 })
 
+test('no request is lost to a server that closes its connection after each answer without saying so', async () => {
+  const body = CHAT.join('')
+  const response = `HTTP/1.1 200 OK\r\nContent-Length: ${body.length}\r\n\r\n${body}`
+  const server = createTcpServer((socket) => socket.on('error', () => {}).once('data', () => socket.end(response)))
+  onTestFinished(() => void server.close())
+  const request = { method: 'POST', url: `http://127.0.0.1:${await portOf(server)}/`, stream: 'sse' }
+  const { aggregate } = await runFlow({ load: { connections: 2, requests: 4 }, request })
+  expect(aggregate.ledger()).toMatchObject({ completed: 4, failed: 0 })
+})
+
 describe.for(['http1', 'http2'])('over %s', (protocol) => {
   const base = { load: { connections: 1, requests: 4 }, transport: { protocol } }
 
@@ -117,7 +181,7 @@ describe.for(['http1', 'http2'])('over %s', (protocol) => {
   test.for(['data: {"error":{"message":"out of memory"}}', 'event: error\ndata: out of memory'])(
     'an error event fails the request, and the connection is reused: %j',
     async (event) => {
-      const { url, ports } = await serve([CHAT[0]!, `${event}\n\n${CHAT[3]}`])
+      const { url, ports } = await serve([`${event}\n\n${CHAT[3]}`])
       const { samples } = await runFlow({
         ...base,
         request: { url: `${url}/chat`, stream: 'sse', expect: 'contains "[DONE]"' },
@@ -142,12 +206,30 @@ describe.for(['http1', 'http2'])('over %s', (protocol) => {
   })
 
   test('the example of the manual streams after a login', async () => {
-    const { url, ports, seen } = await serve(CHAT)
+    const { url, seen } = await serve(CHAT)
     const { aggregate } = await runFlow({ ...manualExample('language-models.md', 'stream.firstText', url), ...base })
     expect(aggregate.stream()).toMatchObject({ chunks: 16, tokens: 84, firstText: { unit: 'ms' } })
     expect(aggregate.thresholds().map(({ value }) => typeof value)).toEqual(['number', 'number'])
     expect(seen.slice(1, 3)).toEqual(['/v1/chat Bearer t1', '/answers/c7 undefined'])
-    expect([seen.length, ports.size]).toEqual([9, 1])
+    expect(seen).toHaveLength(9)
+  })
+
+  test('checks judge each answer, and each step has its own figures', async () => {
+    const { url } = await serve(CHAT)
+    const request = { url: `${url}/chat`, stream: 'sse' }
+    const checks = ['stream.firstText < 600s', 'stream.tokenGap < 600s', 'stream.tokens == 21']
+    const steps = [
+      { name: 'login', request: { url } },
+      { name: 'good', request, extract: { text: '$.choices[0].delta.content all joined' } },
+      { name: 'bad', request, checks: ['stream.promptTokens > 0'] },
+    ]
+    const { aggregate } = await runFlow({ ...base, steps, checks })
+    expect(aggregate.errors()).toMatchObject([
+      { count: 4, message: 'bad: stream.promptTokens > 0 (the response has no such figure)' },
+    ])
+    expect(aggregate.steps().map(({ stream }) => stream?.tokens)).toEqual([undefined, 84, 84])
+    const single = await runFlow({ ...base, request, checks: [...checks, 'stream.tokens > 21'] })
+    expect(single.aggregate.checks().map(({ failed }) => failed)).toEqual([0, 0, 0, 4, 0])
   })
 
   test('expect waits for the value of its own iteration in an endless stream', async () => {
