@@ -28,7 +28,7 @@ function allThresholds(hasRate: boolean, metrics = METRICS): string[] {
     .flatMap((metric) => {
       const name = needsStatistic(metric) ? `${metric.name}.p95`.replace(/^response\./, '') : metric.name
       const rates = metric.name === 'stream.open' ? [] : ['/s']
-      const units = metric.kind === 'count' ? ['', ...rates] : [metric.unit]
+      const units = metric.kind === 'count' ? [metric.name === 'goodput' ? '%' : '', ...rates] : [metric.unit]
       return units.map((unit) => `${name}>=5${unit}`)
     })
 }

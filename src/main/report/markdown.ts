@@ -57,7 +57,7 @@ export function markdownOf(
     ...tables('scenarios'),
     baseline?.comparable === true ? comparedFigures(baseline, words, language) : figures(summary, words),
     stepRows(summary, baseline, words),
-    ...tables('statuses', 'requests', 'checks', 'times', 'streams', 'metrics', 'tracing', 'generators'),
+    ...tables('statuses', 'requests', 'checks', 'times', 'answers', 'streams', 'metrics', 'tracing', 'generators'),
     matters.generator ? '' : generator.text,
   ])
   return `${paragraphs([
@@ -65,7 +65,9 @@ export function markdownOf(
     `**${plain(overview.verdict).trim()}**`,
     notes.map(({ text, isWarning }) => `- ${isWarning ? '⚠️ ' : ''}${plain(text)}`).join('\n'),
     facts.filter((fact) => fact !== '').join(', '),
-    overview.figures.map(({ label, value, note }) => `- ${label}: **${value}**${note && ` (${note})`}`).join('\n'),
+    [...overview.figures, ...overview.answers]
+      .map(({ label, value, note }) => `- ${label}: **${value}**${note && ` (${note})`}`)
+      .join('\n'),
     heldCharts(summary, words),
     goalRows(overview, words),
     slowestRows(overview, words),

@@ -1,3 +1,4 @@
+import { ANSWER_FIGURES, answerFigure } from '../../shared/charts/answer-charts.ts'
 import { msg } from '../../shared/messages/en/results.ts'
 import { AppError } from '../../shared/errors.ts'
 import { Histogram } from '../../shared/results/histogram.ts'
@@ -43,6 +44,7 @@ export function csvOf({
 }: Pick<Summary, 'points' | 'scenarios' | 'monitoring'>): string {
   const series = monitoring?.series ?? []
   const ofHeld = points.some(({ held }) => held !== undefined) ? (['open', 'lost', 'messages'] as const) : []
+  const ofAnswers = points.some(({ answers }) => answers !== undefined) ? ANSWER_FIGURES : []
   const heads = [
     ...COLUMNS,
     ...scenarios.flatMap(({ name }) => OF_SCENARIO.map((column) => quoted(column, name))),
@@ -50,6 +52,7 @@ export function csvOf({
     // With the prefix, no spreadsheet takes a name for a formula.
     ...series.map(({ name, monitor, subject }) => quoted(`monitor.${name}`, `${monitor} ${subject}`.trim())),
     ...ofHeld.map((name) => `held.${name}`),
+    ...ofAnswers.map((name) => `answers.${name}`),
   ]
   const rows = points.map((point) => {
     // A point without a request count has one request per iteration.
@@ -61,6 +64,7 @@ export function csvOf({
       responsesIn(point),
       ...series.map((_, i) => point.monitored?.[i]),
       ...ofHeld.map((name) => point.held?.[name] ?? 0),
+      ...ofAnswers.map((name) => answerFigure(point.answers, name)),
     ]
       .map((value) => value ?? '')
       .join(',')

@@ -11,7 +11,7 @@ type ComparisonWords = Words<ComparisonTextKey>
 
 const NEVER_JUDGED: ReadonlySet<RowMetric> = new Set(['min', 'mean', 'max'])
 
-/** For example `p99`, `Achieved rate` or `First text p95`. */
+/** For example `p99`, `Achieved rate` or `First token (TTFT) p95`. */
 export function metricName(metric: RowMetric, words: ComparisonWords): string {
   const other = timingOf(metric)
   if (other !== null) return `${timingName(other.timing, words)} ${other.stat}`

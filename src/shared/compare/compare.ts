@@ -24,7 +24,7 @@ import { stepRowsOf } from '../results/views/step-rows.ts'
 import { compareSeries } from './series.ts'
 import { otherCourse, scenarioOf } from './other-load.ts'
 import { compareAnswers, compareHeld, compareOtherMetrics } from './other-metrics.ts'
-import { compareTiming, matchTimings } from './timings.ts'
+import { compareTiming, matchAnswers, matchTimings, type MatchedTiming } from './timings.ts'
 
 /** A run to compare. `spec` is null if only a result file is available. */
 export interface ComparableRun {
@@ -137,23 +137,43 @@ function compareTimings(groups: readonly Group[], runs: readonly ComparableRun[]
     const specs = runs.map((run) => (scenario === undefined ? run : scenarioOf(run, scenario))?.spec ?? null)
     return matchTimings(summaries, specs, thresholds)
   })
-  const comparisons = comparisonsFor(matched.flat().flatMap(({ worse, measured: [base] }) => (worse && base) ?? []))
+  const comparisons = comparisonsOfTimings(matched.flat())
   return groups.map(({ obstacles }, i) =>
     matched[i]!.flatMap((timing) => compareTiming(timing, obstacles.length === 0, comparisons)),
   )
 }
 
+function comparisonsOfTimings(timings: readonly MatchedTiming[]): number {
+  return comparisonsFor(timings.flatMap(({ worse, measured: [base] }) => (worse && base) ?? []))
+}
+
 function compareSteps(groups: readonly Group[]): ComparedStep[] {
   const matched = groups.flatMap((group) =>
-    matchSteps(group).map((step) => ({ ...step, comparable: group.obstacles.length === 0 })),
+    matchSteps(group).map((step) => {
+      const answering = answeringSteps(group, step.part)
+      const timings = matchAnswers(group.summaries, answering, step.measured)
+      return { ...step, answering, timings, comparable: group.obstacles.length === 0 }
+    }),
   )
   const comparisons = comparisonsFor(matched.flatMap(({ measured: [base] }) => base ?? []))
-  return matched.map(({ part, measured, comparable }) => {
-    const metrics = STEP_METRICS.map((metric) => compareMetric(metric, measured, { comparable, comparisons }))
+  const ofTimings = comparisonsOfTimings(matched.flatMap(({ timings }) => timings))
+  return matched.map(({ part, measured, answering, timings, comparable }) => {
+    const metrics = [
+      ...STEP_METRICS.map((metric) => compareMetric(metric, measured, { comparable, comparisons })),
+      ...timings.flatMap((timing) => compareTiming(timing, comparable, ofTimings)),
+      ...compareAnswers(answering),
+    ]
     const found = worst(metrics.flatMap(({ figures }) => figures))
     const step = { ...part, metrics }
     return { ...step, verdict: found === 'within-noise' && isUndecided(step) ? 'not-judged' : found }
   })
+}
+
+/** The results of a step in each run. Empty unless several steps ask a language model; a single one has the run's figures. */
+function answeringSteps({ summaries }: Group, { step, transaction }: PartName): Pick<Summary, 'stream'>[] {
+  const runs = summaries.map(({ steps }) => steps.filter(({ stream }) => stream?.firstText !== undefined))
+  if (transaction || runs.every(({ length }) => length < 2)) return []
+  return runs.map((steps) => steps.find(({ name }) => name === step) ?? {})
 }
 
 /** Finds each step in each run by its name. The only step of a run is left out, because it has the run's figures. */

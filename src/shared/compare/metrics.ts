@@ -19,7 +19,14 @@ export type Metric = (typeof METRICS)[number]
 export const STEP_METRICS: readonly Metric[] = ['errors', 'p50', 'p95', 'p99']
 
 /** What is measured besides response times. `iteration`: the length of visits. `trend.NAME`: a custom trend. */
-export type Timing = 'firstText' | 'tokensPerSecond' | 'firstMessage' | 'messageGap' | 'iteration' | `trend.${string}`
+export type Timing =
+  | 'firstText'
+  | 'tokensPerSecond'
+  | 'tokenGap'
+  | 'firstMessage'
+  | 'messageGap'
+  | 'iteration'
+  | `trend.${string}`
 export const TIMING_STATS = ['p50', 'p95'] as const
 
 export const HELD_METRICS = ['openConnections', 'lostConnections', 'messagesPerSecond'] as const

@@ -126,8 +126,8 @@ function otherLengths(summaries: readonly Summary[]): Message[] {
 }
 
 /** The mean length of the answers of a language model; null unless they report their tokens. */
-export function answerTokens({ stream }: Summary): number | null {
-  return stream?.tokens && stream.answers ? stream.tokens / stream.answers : null
+export function answerTokens({ stream }: Pick<Summary, 'stream'>): number | null {
+  return stream?.answerLength?.mean || (stream?.tokens && stream.answers ? stream.tokens / stream.answers : null)
 }
 
 function otherServers(base: Summary, others: readonly Summary[]): Message[] {

@@ -37,8 +37,8 @@ const OF_HELD = {
 } as const
 
 /** The row for the length of answers, which depends on the prompts as much as on the target. */
-export function compareAnswers(summaries: readonly Summary[]): ComparedMetric[] {
-  const lengths = summaries.map(answerTokens)
+export function compareAnswers(runs: readonly Pick<Summary, 'stream'>[]): ComparedMetric[] {
+  const lengths = runs.map(answerTokens)
   return lengths.every((one) => one === null) ? [] : [unratedRow('answerTokens', '', lengths)]
 }
 

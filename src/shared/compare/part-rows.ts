@@ -3,6 +3,7 @@ import type { Words } from '../locales/words.ts'
 import { isInDoubt, isUndecided, type ComparedPart } from './cannot-tell.ts'
 import { metricName, partName } from './change-text.ts'
 import type { Change, ComparedMetric } from './compare.ts'
+import type { RowMetric } from './metrics.ts'
 
 /** A row of a table of compared figures. */
 export type FigureRow = ComparedMetric & { label: string }
@@ -14,6 +15,7 @@ export interface FigureRows {
 }
 
 const MAX_PARTS = 50
+const ALWAYS_SHOWN: readonly RowMetric[] = ['p50', 'p95', 'firstText.p95', 'tokensPerSecond.p50', 'answerTokens']
 
 /** A row for each figure of a run or a scenario. */
 export function metricRows(metrics: readonly ComparedMetric[], words: Words<ComparisonTextKey>): FigureRow[] {
@@ -21,7 +23,7 @@ export function metricRows(metrics: readonly ComparedMetric[], words: Words<Comp
 }
 
 /**
- * Rows for steps or scenarios: p50, p95, and every other figure that has changed or may have. Parts that are worse come
+ * Rows for steps or scenarios: the main figures, and every other figure that has changed or may have. Parts that are worse come
  * first, then better ones, then those that are left open.
  */
 export function partRows(parts: readonly ComparedPart[], words: Words<ComparisonTextKey>): FigureRows {
@@ -42,9 +44,7 @@ function hasChanged(metric: ComparedMetric): boolean {
 
 function isShown(part: ComparedPart, compared: ComparedMetric): boolean {
   const { metric, figures } = compared
-  return (
-    metric === 'p50' || metric === 'p95' || hasChanged(compared) || figures.some((one) => isInDoubt(part, metric, one))
-  )
+  return ALWAYS_SHOWN.includes(metric) || hasChanged(compared) || figures.some((one) => isInDoubt(part, metric, one))
 }
 
 function orderOf(part: ComparedPart): number {

@@ -3,6 +3,7 @@ import { stepRowsOf } from '../results/views/step-rows.ts'
 import { isInDoubt, comparedParts, type ComparedPart } from './cannot-tell.ts'
 import { changeText, metricName } from './change-text.ts'
 import type { Change, ComparedFigure, ComparedMetric, Comparison } from './comparison.ts'
+import type { RowMetric } from './metrics.ts'
 import { partKey } from './part-name.ts'
 import { RUN_LETTERS } from './run-colours.ts'
 import { cellsOf, stepLines, type StepCell, type StepLine, type TableWords } from './step-table.ts'
@@ -14,7 +15,18 @@ type Judged = ComparedFigure & Pick<ComparedMetric, 'metric' | 'unit'>
 const ORDER: Record<Change, number> = { worse: 0, better: 1, 'not-judged': 2, 'within-noise': 3 }
 const MARKS: Partial<Record<Change, string>> = { worse: '✕ ', better: '✓ ' }
 /** Of several figures with the same verdict, the first in this list stands for the step. */
-const PREFERRED = ['p95', 'p50', 'p99', 'errors'] as const
+const PREFERRED: readonly RowMetric[] = [
+  'p95',
+  'p50',
+  'p99',
+  'errors',
+  'firstText.p95',
+  'firstText.p50',
+  'tokensPerSecond.p50',
+  'tokensPerSecond.p5',
+  'tokenGap.p95',
+  'tokenGap.p50',
+]
 
 /** The table in the report of a run. Empty with a single step, which has the figures of the run. */
 export function linesOfRun(summary: SummaryWithoutPoints, baseline: Comparison | null, words: TableWords): StepLine[] {

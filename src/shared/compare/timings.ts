@@ -2,7 +2,7 @@ import { significant } from '../format.ts'
 import { ITERATION_DURATION } from '../results/counting/figures/iterations.ts'
 import { GRID_PERCENTS } from '../results/counting/figures/percentile-grid.ts'
 import { measuredMs } from '../results/run-length.ts'
-import type { Distribution, MetricResult, Summary, ThresholdResult } from '../results/summary.ts'
+import type { Distribution, MetricResult, StreamResult, Summary, ThresholdResult } from '../results/summary.ts'
 import { ValueHistogram } from '../results/value-histogram.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
@@ -17,7 +17,7 @@ import { answerTokens, isSameLoad } from './obstacles.ts'
 import { independent } from './rank-test.ts'
 
 /**
- * Compares what a run measures besides response times: the time to the first text of a language model, its speed, the times of
+ * Compares what a run measures besides response times: the time to the first token of a language model, its speed, the times of
  * messages, the length of visits, and the trends of a script. They are not stored by second, so they are judged by their ranks, like small steps.
  */
 
@@ -59,19 +59,9 @@ export function matchTimings(
       return values && measured(kind, values, summary, wholes[run]!)
     }),
   })
-  const firstText = (run: number): Values | undefined => {
-    const { stream } = summaries[run]!
-    return stream?.firstText && { ...stream.firstText, count: stream.answers!, grid: [] }
-  }
   const limits = [...thresholds, ...summaries.flatMap((summary) => summary.thresholds)]
   return [
-    ...(hasText ? [matched({ timing: 'firstText', unit: 'ms', worse: 'higher' }, firstText)] : []),
-    ...(summaries.every(({ stream }) => stream?.tokensPerSecond !== undefined)
-      ? [matched({ timing: 'tokensPerSecond', unit: '', worse: 'higher' }, (run) => timesOfTokens(summaries[run]!))]
-      : hasText && !hasMessages
-        ? // Without counts of tokens, the pieces of an answer stand for them.
-          [matched({ timing: 'messageGap', unit: 'ms', worse: 'higher' }, (run) => gapsOfAnswers(summaries[run]!))]
-        : []),
+    ...matchAnswers(summaries, summaries, wholes),
     ...(hasMessages
       ? [
           matched({ timing: 'firstMessage', unit: 'ms', worse: 'higher' }, (run) =>
@@ -89,6 +79,40 @@ export function matchTimings(
         (run) => valuesOfTrend(trendsOf(summaries[run]!).find((trend) => trend.name === name)),
       ),
     ),
+  ]
+}
+
+/**
+ * The timings of a language model: in whole runs, or in the same step of each.
+ * @param parts the run itself, or its step.
+ * @param measurements of the responses of each part.
+ */
+export function matchAnswers(
+  summaries: readonly Summary[],
+  parts: readonly Pick<Summary, 'stream'>[],
+  measurements: readonly (Measurements | undefined)[],
+): MatchedTiming[] {
+  const streams = parts.map(({ stream }) => (stream?.firstText === undefined ? undefined : stream))
+  if (streams.every((stream) => stream === undefined)) return []
+  const matched = (timing: Timing, timesOf: (stream: StreamResult) => Partial<Distribution> | undefined) => {
+    const kind = { timing, unit: timing === 'tokensPerSecond' ? '' : 'ms', worse: 'higher' } as const
+    const all = streams.map((stream, run) => {
+      const [times, whole] = [stream && timesOf(stream), measurements[run]]
+      if (times === undefined || whole === undefined) return undefined
+      // The gaps within one answer are alike, so the answers are counted.
+      const values = { ...times, count: stream!.answers ?? 1, grid: [] }
+      return measured(kind, values, summaries[run]!, whole, answerTokens(parts[run]!))
+    })
+    return { ...kind, measured: all }
+  }
+  const have = (name: keyof StreamResult): boolean => streams.every((stream) => stream?.[name] !== undefined)
+  // For a result of an earlier release without counts of tokens, the pieces of an answer stand for them.
+  const needsPieces = !have('tokensPerSecond') && !have('tokenGap') && !parts.some(({ stream }) => stream?.held)
+  return [
+    matched('firstText', ({ firstText }) => firstText),
+    ...(have('tokensPerSecond') ? [matched('tokensPerSecond', timesOfTokens)] : []),
+    ...(have('tokenGap') ? [matched('tokenGap', ({ tokenGap }) => tokenGap)] : []),
+    ...(needsPieces ? [matched('messageGap', ({ gap }) => gap)] : []),
   ]
 }
 
@@ -119,16 +143,9 @@ export function compareTiming(
 const TOKENS = 1000
 const inverse = (value: number | null): number | null => (value ? (TOKENS * 1000) / value : null)
 
-function timesOfTokens({ stream }: Summary): Values {
-  const { min, p5, p50, max } = stream!.tokensPerSecond!
-  return {
-    min: inverse(max),
-    p50: inverse(p50),
-    p95: inverse(p5),
-    max: inverse(min),
-    count: stream!.answers ?? 1,
-    grid: [],
-  }
+function timesOfTokens({ tokensPerSecond }: StreamResult): Partial<Distribution> {
+  const { min, p5, p50, max } = tokensPerSecond!
+  return { min: inverse(max), p50: inverse(p50), p95: inverse(p5), max: inverse(min) }
 }
 
 function asSpeed({ metric, unit, figures }: ComparedMetric): ComparedMetric {
@@ -143,16 +160,13 @@ function asSpeed({ metric, unit, figures }: ComparedMetric): ComparedMetric {
   }
 }
 
-/** The gaps within one answer are alike, so the answers are counted. */
-function gapsOfAnswers({ stream }: Summary): Values | undefined {
-  return stream?.answers === undefined ? undefined : { ...stream.gap, count: stream.answers, grid: [] }
-}
-
+/** @param tokens the mean length of the answers of a language model. */
 function measured(
   { timing, unit, worse }: Omit<MatchedTiming, 'measured'>,
   values: Values,
   summary: Summary,
   whole: Measurements,
+  tokens: number | null = null,
 ): Measurements {
   const length = measuredMs(summary) / 1000
   const ranks = ranksOf(independent(values.count, length), values, values.grid)
@@ -162,8 +176,8 @@ function measured(
   const requests =
     timing === 'firstText' || timing === 'firstMessage'
       ? 1
-      : timing === 'tokensPerSecond'
-        ? TOKENS / (answerTokens(summary) ?? 1)
+      : timing === 'tokensPerSecond' || timing === 'tokenGap'
+        ? (timing === 'tokenGap' ? 1 : TOKENS) / (tokens ?? 1)
         : Math.max(1, summary.requests.sent / (summary.ledger.completed || 1))
   return {
     part: { step: timing },

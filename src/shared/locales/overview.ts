@@ -1,4 +1,5 @@
 import type { MessageData } from '../messages/message.ts'
+import { answerText } from './answers.ts'
 import type { ComparisonTextKey } from './comparison.ts'
 import type { RunTextKey } from './run.ts'
 import type { targetText } from './target.ts'
@@ -6,6 +7,7 @@ import type { Words } from './words.ts'
 
 /** The statements with which a result opens: on the screen, in reports and in the terminal. */
 export const overviewText = {
+  ...answerText,
   'result.user': { en: '1 user', 'zh-CN': '1 个用户' },
   'result.users': { en: '{count} users', 'zh-CN': '{count} 个用户' },
   'result.upTo': { en: 'up to {load}', 'zh-CN': '{load}（峰值）' },

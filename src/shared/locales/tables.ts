@@ -85,13 +85,12 @@ export const tableText = {
 
   'streams.title': { en: 'Streams', 'zh-CN': '流' },
   'streams.chunks': { en: '{count} chunks', 'zh-CN': '{count} 个数据块' },
-  'streams.tokens': { en: '{count} tokens', 'zh-CN': '{count} 个 token' },
   'streams.firstChunk': { en: 'To first chunk', 'zh-CN': '首块时间' },
   'streams.gap': { en: 'Between chunks', 'zh-CN': '块间隔' },
-  'streams.firstText': { en: 'To first text', 'zh-CN': '首字时间' },
-  'streams.tokenGap': { en: 'Between tokens (ITL)', 'zh-CN': 'token 间隔（ITL）' },
-  'streams.textGap': { en: 'Gaps in the text', 'zh-CN': '文本间隔' },
-  'streams.tokenSpeed': { en: 'Tokens/s per answer: {figures}', 'zh-CN': '单个回答 token/s：{figures}' },
+  'streams.parts': { en: 'Streams by step', 'zh-CN': '各步骤的流' },
+  'streams.count': { en: 'Chunks', 'zh-CN': '数据块' },
+  'streams.firstP95': { en: 'First p95', 'zh-CN': '首块 p95' },
+  'streams.gapMax': { en: 'Between max', 'zh-CN': '最大间隔' },
 
   'held.title': { en: 'Held connections', 'zh-CN': '保持的连接' },
   'held.counts': {

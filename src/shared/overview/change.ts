@@ -93,6 +93,7 @@ function unchangedText(baseline: Comparison, nameOf: (part: ComparedPart) => str
 /** One change for each kind of figure, such as response time, errors or time to the first text. */
 function changedIn(part: ComparedPart, verdict: Changed['verdict']): Changed[] {
   const rank = ({ metric }: ComparedMetric): number => {
+    if (metric === 'tokensPerSecond.p50') return -1
     const place = PREFERRED.indexOf(timingOf(metric)?.stat ?? metric)
     return place < 0 ? PREFERRED.length : place
   }
@@ -104,7 +105,10 @@ function changedIn(part: ComparedPart, verdict: Changed['verdict']): Changed[] {
 
 /** `time` for all percentiles of the response time. */
 export function kindOfMetric({ metric }: ComparedMetric): string {
-  return timingOf(metric)?.timing ?? (/^p\d/.test(metric) ? 'time' : metric)
+  const timing = timingOf(metric)?.timing
+  // The time between tokens says the same as the speed of an answer.
+  if (timing === 'tokenGap') return 'tokensPerSecond'
+  return timing ?? (/^p\d/.test(metric) ? 'time' : metric)
 }
 
 /** A transaction stands for its steps, and both stand for their scenario and the whole run. */

@@ -1,11 +1,11 @@
-import { count, latency, percent, rate, rateShort, periodOf } from '../format.ts'
+import { count, latency, percent, rate, rateNumber, rateShort, periodOf, unitPer } from '../format.ts'
 import type { OverviewWords } from '../locales/overview.ts'
 import { failedShare } from '../results/failed-requests.ts'
 import type { RunFacts } from './run-facts.ts'
 import { isBelowTarget } from './verdict.ts'
 
 export interface KeyFigure {
-  key: 'users' | 'held' | 'transactions' | 'rate' | 'time' | 'errors'
+  key: 'users' | 'held' | 'transactions' | 'rate' | 'time' | 'errors' | 'firstText' | 'speed' | 'tokens' | 'goodput'
   label: string
   value: string
   /** What the value means, or what to compare it with. May be empty. */
@@ -31,6 +31,45 @@ export function keyFigures(facts: RunFacts, words: OverviewWords): KeyFigure[] {
     time,
     errors(facts, words),
   ]
+}
+
+/** What the tester of a language model asks first. Empty for other runs. The goodput is always that of the whole run. */
+export function answerFigures({ shown: { answers }, totals }: RunFacts, words: OverviewWords): KeyFigure[] {
+  if (answers === undefined) return []
+  const { firstTextP50, firstTextP95, tokenGapP50, speedP50, tokenRate, promptTokenRate } = answers
+  const { goodput, shownPer } = totals
+  const tokens = (value: number | null): string => `${rateNumber(value)} ${words('answers.unit')}`
+  const gap = latency(tokenGapP50)
+  // Results of earlier releases have a speed, but lack what they have not measured.
+  const figures: (KeyFigure | false)[] = [
+    {
+      key: 'firstText',
+      label: `${words('answers.firstText')}, p95`,
+      value: latency(firstTextP95),
+      note: words('answers.median', { value: latency(firstTextP50) }),
+    },
+    tokenRate === null && speedP50 === null
+      ? { key: 'speed', label: `${words('answers.tokenGap')}, p50`, value: gap, note: words('answers.noUsage') }
+      : {
+          key: 'speed',
+          label: `${words('answers.speed')}, p50`,
+          value: tokens(speedP50),
+          note: tokenGapP50 === null ? '' : words('answers.gapNote', { gap }),
+        },
+    tokenRate !== null && {
+      key: 'tokens',
+      label: words('answers.tokenRate'),
+      value: tokens(tokenRate),
+      note: promptTokenRate === null ? '' : words('answers.ofPrompts', { rate: tokens(promptTokenRate) }),
+    },
+    goodput !== undefined && {
+      key: 'goodput',
+      label: words('goodput.title'),
+      value: rate(goodput.perSecond, unitPer('req/s', shownPer)),
+      note: words('goodput.share', { share: percent(goodput.share) }),
+    },
+  ]
+  return figures.filter((figure) => figure !== false)
 }
 
 /** The held connections: now during a run, otherwise at their peak. The losses are always those of the whole run. */

@@ -12,7 +12,7 @@ import { withstoodText } from '../results/views/withstood-text.ts'
 import { judgedLabel, thresholdValue } from '../results/views/labels.ts'
 import { changeOf, type BaselineChange } from './change.ts'
 import type { RunFacts } from './run-facts.ts'
-import { keyFigures, type KeyFigure } from './figures.ts'
+import { answerFigures, keyFigures, type KeyFigure } from './figures.ts'
 import { generatorOf, mattersOf, waitingText, type GeneratorStatement, type Matters } from './generator.ts'
 import { slowestOf, type Slowest } from './parts.ts'
 import { verdictSentence } from './verdict.ts'
@@ -31,6 +31,8 @@ export interface Overview {
   /** For a ramp: from which load a goal was missed, and how certain that is. Otherwise empty. */
   limit: string
   figures: KeyFigure[]
+  /** A second row of key figures, for a language model. */
+  answers: KeyFigure[]
   slowest: Slowest
   findings: { text: string; finding: Finding }[]
   /** Null without a baseline. */
@@ -84,6 +86,7 @@ export function overviewOf(facts: RunFacts, baseline: Comparison | null, wording
     goals: facts.thresholds.map((threshold) => goalOf(threshold, 'live' in state, words)),
     limit: withstoodText(diagnosis, words),
     figures: keyFigures(facts, words),
+    answers: answerFigures(facts, words),
     slowest: slowestOf(steps, words),
     findings: (diagnosis?.findings ?? []).map((finding) => ({
       text: sentence(finding.sentence, finding.text),

@@ -1,6 +1,15 @@
 import type { MessageData, Translatable } from '../messages/message.ts'
 import type { TaskSpec } from '../task/task.ts'
-import type { ErrorGroup, MetricResult, RunEvent, StepResult, Summary, ThresholdResult, Verdict } from './summary.ts'
+import type {
+  AnswerPoint,
+  ErrorGroup,
+  MetricResult,
+  RunEvent,
+  StepResult,
+  Summary,
+  ThresholdResult,
+  Verdict,
+} from './summary.ts'
 import type { Cause, Ending } from './ending.ts'
 import type { WithLog } from './run-log.ts'
 import type { Monitoring } from './monitoring.ts'
@@ -223,6 +232,14 @@ export interface RunTotals {
   bytesReceived: number
   /** Only if users hold connections. `open`: now. `mostOpen`: missing for the last seconds of a live run. */
   held?: { open: number; mostOpen?: number; lost: number; messagesPerSecond: number }
+  /** Only if a language model has answered. */
+  answers?: AnswerFigures
+}
+
+/** The key figures of a language model. The rates are tokens per second, and null unless the server reports tokens. */
+export interface AnswerFigures extends Omit<AnswerPoint, 'tokens' | 'promptTokens'> {
+  tokenRate: number | null
+  promptTokenRate: number | null
 }
 
 /** How much a node has received of the large files that it lacked, bytes. */

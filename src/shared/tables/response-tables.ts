@@ -1,5 +1,5 @@
 import { familyOf } from '../charts/error-bars.ts'
-import { count, elapsed } from '../format.ts'
+import { count, elapsed, rate, unitPer } from '../format.ts'
 import { QUEUE_COUNT_NAMES, type QueueCounts } from '../results/queue-counts.ts'
 import { RARE_COUNT_NAMES } from '../results/rare-counts.ts'
 import { firstRedirects, redirectText } from '../results/redirects.ts'
@@ -93,6 +93,22 @@ export function redirectTable({ redirects = [] }: TableSource, { words, isShort 
 }
 
 type Check = Summary['checks'][number]
+
+export function goodputTable({ totals: { goodput, shownPer } }: TableSource, { words }: Reader): Table {
+  return {
+    id: 'goodput',
+    title: words('goodput.title'),
+    ...headsAndRows(goodput ? [goodput] : [], [
+      [words('goodput.title'), () => labelCell(words('goodput.requests'))],
+      [words('table.count'), ({ requests }) => countCell(requests)],
+      [words('table.share'), ({ share }) => shareCell(share)],
+      [
+        words('result.rate'),
+        ({ perSecond }) => ({ text: rate(perSecond, unitPer('req/s', shownPer)), value: perSecond }),
+      ],
+    ]),
+  }
+}
 
 export function checkTable({ checks }: TableSource, { words, isShort }: Reader): Table {
   const shown = (isShort ? mostImportant : sortedIfLong)<Check>(checks, byFailures)

@@ -4,24 +4,34 @@ import { generatorTable, scenarioTable } from './load-tables.ts'
 import {
   checkTable,
   errorTable,
+  goodputTable,
   queueTable,
   rareCountTable,
   redirectTable,
   scenarioStatusTable,
   statusTable,
 } from './response-tables.ts'
+import {
+  answerPartTable,
+  answerTable,
+  heldPartTable,
+  streamPartTable,
+  streamTable,
+  tokenTable,
+} from './stream-tables.ts'
 import type { Reader, Table, TableSource } from './table.ts'
-import { heldPartTable, metricTable, percentileTable, phaseTable, streamTable } from './time-tables.ts'
+import { metricTable, percentileTable, phaseTable } from './time-tables.ts'
 import { serverTimingTable, slowestTable } from './tracing-tables.ts'
 
 /** The tables of a result. Every output has a place for each topic, so a table that is listed here appears in all. */
 export const TABLES = {
-  requests: [rareCountTable, redirectTable, queueTable],
+  requests: [goodputTable, rareCountTable, redirectTable, queueTable],
   statuses: [statusTable, scenarioStatusTable],
   checks: [checkTable],
   errors: [errorTable],
   times: [percentileTable, phaseTable],
-  streams: [streamTable, heldPartTable],
+  answers: [answerTable, tokenTable, answerPartTable],
+  streams: [streamTable, streamPartTable, heldPartTable],
   tracing: [serverTimingTable, slowestTable],
   metrics: [metricTable],
   scenarios: [scenarioTable],
@@ -38,13 +48,13 @@ export function resultTables(topic: Topic, source: TableSource, reader: Reader):
 }
 
 export function sourceOfSummary(summary: SummaryWithoutPoints, points: readonly Point[]): TableSource {
-  const { scenarios, requests, ledger, run } = summary
+  const { scenarios, requests, ledger, run, goodput, rate } = summary
   return {
     ...summary,
     ...requests,
     summary,
     figures: summary,
-    totals: ledger,
+    totals: { ...ledger, ...(goodput && { goodput }), ...(rate.shownPer && { shownPer: rate.shownPer }) },
     scenarios: scenarios?.map((scenario) => ({ ...scenario, totals: scenario.ledger })),
     measuredMs: measuredMs({ run, points }),
   }

@@ -6,7 +6,7 @@ import { tracingText } from '../locales/tracing.ts'
 import { wordsIn, type Words } from '../locales/words.ts'
 import type { Language, Translatable } from '../messages/message.ts'
 import type { RareCounts } from '../results/rare-counts.ts'
-import type { RunView } from '../results/run.ts'
+import type { RunTotals, RunView } from '../results/run.ts'
 import type { Distribution, StepResult, SummaryWithoutPoints } from '../results/summary.ts'
 import type { OfStep } from '../results/tracing.ts'
 import type { StatusCounts } from '../results/views/status-shares.ts'
@@ -48,7 +48,8 @@ export interface Cell {
 /** What tables are made of. The view of a run has this form, and `sourceOfSummary` gives it to a summary. */
 export interface TableSource
   extends StatusCounts, RareCounts, Pick<RunView, 'checks' | 'figures' | 'metrics' | 'stream' | 'tracing'> {
-  scenarios?: readonly (StatusCounts & { name: string })[] | undefined
+  totals: StatusCounts['totals'] & Pick<RunTotals, 'goodput' | 'shownPer'>
+  scenarios?: readonly (StatusCounts & { name: string; steps?: readonly StepResult[] })[] | undefined
   steps?: readonly StepResult[]
   /** Both are missing on the screen. */
   summary?: SummaryWithoutPoints

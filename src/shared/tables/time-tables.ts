@@ -4,17 +4,7 @@ import { ITERATION_DURATION } from '../results/counting/figures/iterations.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import type { MetricResult, SummaryWithoutPoints } from '../results/summary.ts'
 import { mostImportant } from '../results/views/long-lists.ts'
-import { STREAM_TIMES } from '../task/thresholds/stream-threshold.ts'
-import {
-  countCell,
-  headsAndRows,
-  labelCell,
-  timeCell,
-  timeColumns,
-  type Reader,
-  type Table,
-  type TableSource,
-} from './table.ts'
+import { headsAndRows, timeCell, timeColumns, type Reader, type Table, type TableSource } from './table.ts'
 
 /** The tables of times, and of the metrics that a script measures. */
 
@@ -53,56 +43,6 @@ export function phaseTable({ figures }: TableSource, { words, isShort }: Reader)
     ...headsAndRows(seen, [
       [words('phases.phase'), (phase) => ({ text: words(`phases.${phase}`) })],
       ...timeColumns((phase: (typeof seen)[number]) => phases[phase]),
-    ]),
-  }
-}
-
-export function streamTable({ stream }: TableSource, { words }: Reader): Table | null {
-  if (stream === undefined) return null
-  const { chunks, tokens, tokensPerSecond: speed, held } = stream
-  const seen = STREAM_TIMES.filter((name) => stream[name] !== undefined)
-  // The slow answers matter, and they are at the low end.
-  const speeds = (['p50', 'p5', 'min', 'max'] as const).map((name) => `${name} ${plainNumber(speed?.[name] ?? 0)}`)
-  return {
-    id: held ? 'held' : 'streams',
-    title: words(held ? 'held.title' : 'streams.title'),
-    sub: [
-      held
-        ? words('held.counts', {
-            opened: count(held.opened + (held.fromWarmup ?? 0)),
-            mostOpen: count(held.mostOpen),
-            lost: count(held.lost),
-            messages: count(chunks),
-          })
-        : words('streams.chunks', { count: count(chunks) }),
-      ...(tokens === undefined ? [] : [words('streams.tokens', { count: count(tokens) })]),
-    ].join(' · '),
-    ...headsAndRows(seen, [
-      [
-        words('phases.phase'),
-        (name) =>
-          labelCell(words(held && (name === 'firstChunk' || name === 'gap') ? `held.${name}` : `streams.${name}`)),
-      ],
-      ...timeColumns((name: (typeof seen)[number]) => stream[name]),
-    ]),
-    note: speed && words('streams.tokenSpeed', { figures: speeds.join(', ') }),
-  }
-}
-
-/** Only if several steps or scenarios hold connections. */
-export function heldPartTable({ steps = [] }: TableSource, { words }: Reader): Table | null {
-  const parts = steps.flatMap(({ name, stream }) => (stream?.held ? { name, ...stream, ...stream.held } : []))
-  if (parts.length < 2) return null
-  return {
-    id: 'held-parts',
-    title: words('held.parts'),
-    ...headsAndRows(parts, [
-      [words('held.name'), ({ name }) => ({ text: name })],
-      [words('held.mostOpen'), ({ mostOpen }) => countCell(mostOpen)],
-      [words('held.lost'), ({ lost }) => ({ ...countCell(lost), tone: lost > 0 ? 'bad' : undefined })],
-      [words('held.messages'), ({ chunks }) => countCell(chunks)],
-      [words('held.firstP95'), ({ firstChunk }) => timeCell(firstChunk.p95)],
-      [words('held.gapP95'), ({ gap }) => timeCell(gap.p95)],
     ]),
   }
 }

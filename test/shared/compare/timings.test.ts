@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest'
 import { compareRuns, type Comparison } from '../../../src/shared/compare/compare.ts'
+import { comparedLines } from '../../../src/shared/compare/step-changes.ts'
+import { comparisonText } from '../../../src/shared/locales/comparison.ts'
+import { wordsIn } from '../../../src/shared/locales/words.ts'
 import type { Distribution, MetricResult, Summary } from '../../../src/shared/results/summary.ts'
 import { ValueHistogram } from '../../../src/shared/results/value-histogram.ts'
 import { upgradeSummary } from '../../../src/shared/upgrade/run.ts'
@@ -95,6 +98,39 @@ test('slower answers are worse, also if they are shorter by as much', () => {
 
 test('answers that report no tokens are rated by the time between their pieces', () => {
   expect(worseFigures(compare(chat(55), chat(55, 55, 30)))).toEqual(['messageGap.p50', 'messageGap.p95'])
+})
+
+test('the time between tokens is rated, unless the baseline has not measured it', () => {
+  const spaced = (ms: number): Summary => ({ ...RUN, stream: { ...chat(55).stream!, tokenGap: around('', 'ms', ms) } })
+  expect(worseFigures(compare(spaced(10), spaced(30)))).toEqual(['tokenGap.p50', 'tokenGap.p95'])
+  expect(compare(chat(55), spaced(30))).toMatchObject({ comparable: true, verdict: 'within-noise' })
+})
+
+test('a step whose answers are slower is worse, though the mixture and all response times are the same', () => {
+  const turns = runOfSteps(stepsOf(2), 1, 60)
+  const answering = (speed: number, length: number) => ({
+    ...chat(55).stream!,
+    tokens: 300 * length,
+    tokensPerSecond: { min: 0.9 * speed, p5: 0.95 * speed, p50: speed, mean: speed, max: 1.1 * speed },
+  })
+  const run = (...streams: Summary['stream'][]): Summary => ({
+    ...turns,
+    stream: answering(100, 40),
+    steps: turns.steps.map((step, i) => ({ ...step, ...(streams[i] && { stream: streams[i] }) })),
+  })
+  const slower = run(answering(100, 40), answering(33, 14))
+  const comparison = compare(run(answering(100, 40), answering(100, 40)), slower)
+  expect([comparison.verdict, ...comparison.steps!.map(({ verdict }) => verdict)]).toEqual([
+    'worse',
+    'within-noise',
+    'worse',
+  ])
+  expect(figureOf(comparison.steps![1]!, 'answerTokens')).toMatchObject({ value: 14, unrated: true })
+  expect(comparedLines(comparison, 1, wordsIn('en', comparisonText))[0]!.cells.at(-1)!.text).toMatch(
+    /^✕ Tokens per second p50 −67%/,
+  )
+  // The steps of an earlier release have no figures of streams.
+  expect(compare(run(), slower).verdict).toBe('within-noise')
 })
 
 test('longer visits are worse, unless they have other steps', () => {

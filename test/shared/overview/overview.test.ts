@@ -192,7 +192,7 @@ describe('the change since the baseline', () => {
       slower('firstText.p95', 300, 900),
     ]
     expect(texts(overview(single, { verdict: 'worse', metrics }))).toEqual([
-      'First text p95: 300 ms → 900 ms',
+      'First token (TTFT) p95: 300 ms → 900 ms',
       'Visit length p95: 9.00 s → 12.0 s',
     ])
   })

@@ -31,6 +31,12 @@ const node = { share: 0.5, started: 50, completed: 50, cpuPercent: 30, loopLagMs
 const held = { opened: 900, lost: 0, mostOpen: 822, messagesPerSecond: 1 }
 const request = { method: 'GET', url: '/slow', atMs: 1000, status: 200, traceId: 'ab'.repeat(16) }
 
+const length = (mean: number) => ({ min: 1, p50: mean, mean, p95: mean, max: mean })
+const model = (firstMs: number) => ({
+  ...{ chunks: 1, firstChunk: times(1), gap: times(5), firstText: times(firstMs), answers: 9, tokenGap: times(830) },
+  ...{ tokens: 831, tokenRate: 832, answerLength: length(833), promptTokens: 1, promptLength: length(834) },
+})
+
 /** Has something for every table, each with figures of its own. */
 const SUMMARY: Summary = {
   ...shop,
@@ -44,7 +50,8 @@ const SUMMARY: Summary = {
   responseTimeByStatus: { 200: times(811), 429: times(812) },
   responseTime: { ...shop.responseTime, p90: 813 },
   phases: { ...shop.phases, tls: times(814) },
-  stream: { chunks: 60, firstChunk: times(815), gap: times(5) },
+  goodput: { requests: 826, share: 0.75, perSecond: 82.7 },
+  stream: { ...model(828), chunks: 60, firstChunk: times(815) },
   steps: shop.steps.map((one) => ({ ...one, stream: { chunks: 823, firstChunk: times(824), gap: times(825), held } })),
   metrics: [{ name: 'basket', type: 'gauge', value: 816, min: 1, max: 900 }],
   checks,
@@ -54,7 +61,16 @@ const SUMMARY: Summary = {
     slowest: [{ ...request, responseTimeMs: 819, phases: { blocked: 1, waiting: 1, receiving: 1 } }],
   },
   nodes: ['east', 'west'].map((name) => ({ ...node, id: name, name })),
-  scenarios: shop.scenarios!.map((one) => ({ ...one, checks, responseTime: times(820), statusCodes: { 418: 821 } })),
+  scenarios: shop.scenarios!.map((one) => ({
+    ...one,
+    checks,
+    responseTime: times(820),
+    statusCodes: { 418: 821 },
+    steps: one.steps.map((step, i) => ({
+      ...step,
+      stream: i === 0 ? model(829) : { chunks: 835, firstChunk: times(836), gap: times(837) },
+    })),
+  })),
 }
 
 /** A line that each table has in every output. */
@@ -69,6 +85,11 @@ const LINES: Record<string, RegExp> = {
   percentiles: /p90.*813 ms/,
   phases: /TLS.*814 ms/,
   streams: /(first chunk|首块时间).*815 ms/,
+  goodput: /826.*75%.*82\.7 req\/s/,
+  answers: /TTFT.*828 ms.*828 ms.*828 ms/,
+  tokens: /831.*832.*833/,
+  'answer-parts': /buy › s\d.*829 ms.*829 ms.*830 ms.*832.*834.*833/,
+  'stream-parts': /buy › s\d.*835.*836 ms.*837 ms/,
   'held-parts': /buy.*822.*0.*823.*824 ms.*825 ms/,
   'server-timing': /db.*818 ms/,
   'slowest-requests': /\/slow.*819 ms|819 ms.*\/slow/,

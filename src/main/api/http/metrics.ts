@@ -30,6 +30,11 @@ export const RUN_COUNTERS: readonly RunMetric[] = [
     help: 'Planned iterations that were dropped, because too many were waiting.',
     value: ({ dropped }) => dropped,
   },
+  {
+    name: 'requests_good_total',
+    help: 'Requests that passed all their checks.',
+    value: ({ goodput }) => goodput?.requests ?? 0,
+  },
   { name: 'received_bytes_total', help: 'Bytes received.', value: ({ bytesReceived }) => bytesReceived },
   {
     name: 'connections_lost_total',
@@ -64,6 +69,24 @@ export const RUN_GAUGES: readonly RunMetric[] = [
     value: ({ held }) => held?.messagesPerSecond ?? null,
     isRare: true,
   },
+  {
+    name: 'first_token_p95_seconds',
+    help: 'Time to the first token of a language model (TTFT), p95, last 5 s.',
+    value: ({ answers }) => seconds(answers?.firstTextP95 ?? null),
+    isRare: true,
+  },
+  {
+    name: 'token_gap_p95_seconds',
+    help: 'Time between the tokens of an answer (ITL), p95, last 5 s.',
+    value: ({ answers }) => seconds(answers?.tokenGapP95 ?? null),
+    isRare: true,
+  },
+  {
+    name: 'token_rate',
+    help: 'Generated tokens per second, last 5 s.',
+    value: ({ answers }) => answers?.tokenRate ?? null,
+    isRare: true,
+  },
 ]
 
 export const QUANTILES: readonly [label: string, value: (totals: RunTotals) => number | null][] = [
@@ -92,7 +115,8 @@ export async function readRunMetrics(api: Pick<Api, 'app.capabilities' | 'run.li
 /** Returns counters for all given runs, and gauges for the runs that are still in progress. */
 export function runMetrics(views: readonly RunView[], version: string): MetricFamily[] {
   const live = views.filter(({ run }) => run.endedAt === null)
-  const isShown = ({ isRare }: RunMetric): boolean => !isRare || views.some(({ recent }) => recent.held)
+  const isShown = ({ isRare, value }: RunMetric): boolean =>
+    !isRare || views.some(({ recent }) => value(recent) !== null)
   return [
     { name: 'info', type: 'gauge', help: 'Version of this server.', values: [{ labels: { version }, value: 1 }] },
     ...RUN_COUNTERS.filter(isShown).map(({ name, help, value }): MetricFamily => ({

@@ -1,9 +1,19 @@
+import { answerFigure } from '../../../shared/charts/answer-charts.ts'
 import { visibleLines } from '../../../shared/control-characters.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import type { Language, MessageData } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
 import { explanationOf, errorReason } from '../../../shared/errors.ts'
-import { count, elapsed, latency, percent, rate, rateShort, type RatePeriod } from '../../../shared/format.ts'
+import {
+  count,
+  elapsed,
+  latency,
+  percent,
+  rate,
+  rateNumber,
+  rateShort,
+  type RatePeriod,
+} from '../../../shared/format.ts'
 import { shareOfTarget } from '../../../shared/results/counting/figures/iterations.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { thresholdValue } from '../../../shared/results/views/labels.ts'
@@ -157,6 +167,7 @@ export class LiveView {
       )}`,
       ` ${label(word('service'))}p50 ${latency(recent.serviceP50)}  p99 ${latency(recent.serviceP99)}   ${word('lag')} p99 ${latency(recent.lagP99)}`,
       ...this.#heldLines(view, label),
+      ...this.#answerLines(view, label),
       fit(
         ` ${label(word('errors'))}${errorShares(recent, word)}  ${count(view.totals.failed)}   ${groups}`,
         this.#columns() + 8,
@@ -192,6 +203,21 @@ export class LiveView {
     return [
       line('held', word('openAndLost', counts), 'open'),
       line('messages', `${rateShort(messagesPerSecond)}/s  ${word('messageTimes', times)}`, 'messages'),
+    ]
+  }
+
+  #answerLines({ recent: { answers } }: RunView, label: (text: string) => string): string[] {
+    if (answers === undefined) return []
+    const word = words(this.#options.language)
+    const line = (name: 'model' | 'tokens', text: string, figure: 'firstTextP95' | 'tokens'): string => {
+      const values = this.#points.map((point) => answerFigure(point.answers, figure))
+      return ` ${label(word(name))}${pad(text, 44)} ${sparkline(values, 20)}`
+    }
+    const { firstTextP95, tokenGapP95, tokenRate, speedP50 } = answers
+    const rates = { all: rateNumber(tokenRate), each: rateNumber(speedP50) }
+    return [
+      line('model', `TTFT p95 ${latency(firstTextP95)}  ITL p95 ${latency(tokenGapP95)}`, 'firstTextP95'),
+      ...(tokenRate === null ? [] : [line('tokens', word('tokenRates', rates), 'tokens')]),
     ]
   }
 

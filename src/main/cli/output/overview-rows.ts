@@ -41,7 +41,8 @@ export function headline({ outcome, tone, verdict, notes }: Overview, paint: Pai
 
 /** What reports show first: key figures, goals, the slowest parts, findings and the change since the baseline. */
 export function overviewRows(overview: Overview, row: Row, word: Words<Word>, paint: Paint): string[] {
-  const { figures, findings, change } = overview
+  const { findings, change } = overview
+  const figures = [...overview.figures, ...overview.answers]
   const section = (label: Word, lines: readonly string[]): string[] =>
     lines.map((text, i) => row(i === 0 ? label : '', text.trimEnd()))
   const width = columnWidth(figures.map(({ label }) => label))

@@ -99,7 +99,7 @@ export function plainLines(view: RunView, point: Pick<Point, 'atMs' | 'warmup'>)
  * If an iteration has several requests, the rate is written as `30/30 iter/s 90 req/s`.
  */
 function plainLine(atMs: number, state: string, recent: RunTotals, unit: ShownUnit): string {
-  const { held } = recent
+  const { held, answers } = recent
   const goal = recent.targetRate === null ? '' : `/${rate(recent.targetRate, unit).replace(/ .*$/, '')}`
   return [
     elapsed(atMs),
@@ -111,5 +111,7 @@ function plainLine(atMs: number, state: string, recent: RunTotals, unit: ShownUn
     `err ${percent(recent.errorRate)}`,
     `lag p99 ${latency(recent.lagP99)}`,
     ...(held ? [`open ${count(held.open)} lost ${count(held.lost)} msg ${rateShort(held.messagesPerSecond)}/s`] : []),
+    ...(answers ? [`ttft p95 ${latency(answers.firstTextP95)}`] : []),
+    ...(answers?.tokenRate == null ? [] : [`tok ${rateShort(answers.tokenRate)}/s`]),
   ].join(' ')
 }

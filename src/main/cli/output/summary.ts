@@ -66,6 +66,7 @@ export function renderSummary(
       .filter((text) => overview.change?.note.includes(text) !== true)
       .map((text) => row('', paint('yellow', '▲ '), visible(text))),
     ...tables('times'),
+    ...tables('answers'),
     ...tables('streams'),
     ...tables('scenarios'),
     ...(steps.length === 0 ? [] : ['', ...steps.map((text, i) => row(i === 0 ? 'steps' : '', text))]),

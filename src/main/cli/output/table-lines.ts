@@ -21,12 +21,17 @@ interface Layout {
 }
 
 const LAYOUTS: Record<string, Layout> = {
+  goodput: { label: 'goodput', widths: [14], list: 'lines', isFigureFirst: true },
   'rare-counts': { label: '', widths: [14], list: 'lines', isFigureFirst: true },
   redirects: { label: 'redirected', widths: [14], list: 'lines', isFigureFirst: true },
   queues: { label: 'queues', widths: [12] },
   codes: { label: 'status', widths: [13, 13, 9, 9, 9, 9] },
   'scenario-codes': { label: '', widths: [12], list: 'lines' },
   phases: { label: 'phases', widths: [12] },
+  answers: { label: 'model', widths: [26], list: 'block' },
+  tokens: { label: 'tokens', widths: [12] },
+  'answer-parts': { label: '', widths: [12] },
+  'stream-parts': { label: '', widths: [12] },
   streams: { label: 'stream', widths: [22], list: 'block' },
   held: { label: 'connections', widths: [22], list: 'block' },
   'held-parts': { label: '', widths: [12] },

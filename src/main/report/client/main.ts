@@ -7,7 +7,7 @@ import { reportBody } from '../page/body.ts'
 import { summaryIn, type ReportData } from '../page/data.ts'
 import { html, table } from '../page/markup.ts'
 import { overviewCard } from '../page/overview-chart.ts'
-import { metricsOverTime, overTime, targetOverTime } from '../page/times.ts'
+import { answersOverTime, metricsOverTime, overTime, targetOverTime } from '../page/times.ts'
 import { viewReport, type ReportView } from '../page/view.ts'
 import { Crosshair } from './crosshair.ts'
 import { stepTableOf } from '../page/steps.ts'
@@ -45,6 +45,7 @@ function drawCharts(): void {
   const charts = {
     overview: overviewCard(view, zoom),
     'over-time': overTime(view, zoom),
+    'answers-over-time': answersOverTime(view, zoom),
     'metrics-over-time': metricsOverTime(view, zoom),
     'target-over-time': targetOverTime(view, zoom, showsAllSeries),
   }
@@ -52,7 +53,8 @@ function drawCharts(): void {
     const place = document.getElementById(id)
     if (place !== null) keepingFolds(place, () => (place.innerHTML = markup?.text ?? ''))
   }
-  document.querySelector('.fold [data-reset]')?.toggleAttribute('hidden', zoom === undefined)
+  for (const reset of document.querySelectorAll('.fold [data-reset]'))
+    reset.toggleAttribute('hidden', zoom === undefined)
   addHandlers()
 }
 

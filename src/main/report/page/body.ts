@@ -9,7 +9,7 @@ import { loadCurveCard } from './load-curve.ts'
 import { fold, html, type Markup, type Part } from './markup.ts'
 import { errors, responses, tableCards } from './results.ts'
 import { steps } from './steps.ts'
-import { latencySection, metricsOverTime, overTime, targetOverTime } from './times.ts'
+import { answersOverTime, latencySection, metricsOverTime, overTime, targetOverTime } from './times.ts'
 import type { ReportView } from './view.ts'
 
 /**
@@ -34,8 +34,15 @@ function folds(view: ReportView): Part {
   const curve = loadCurveCard(view)
   const series = targetOverTime(view)
   const metrics = metricsOverTime(view)
+  const answers = answersOverTime(view)
   const zoom = html`<p class="js note">${words('report.zoomHint')} <button type="button" data-reset="" hidden="">${words('report.resetZoom')}</button></p>`
   return [
+    fold(
+      'model',
+      words('answers.title'),
+      [...tableCards(view, 'answers'), answers && [zoom, html`<div id="answers-over-time">${answers}</div>`]],
+      true,
+    ),
     fold('steps', words('stepTable.title'), [steps(view)]),
     fold('errors', words('report.errors'), errors(view)),
     fold('baseline', words('report.compared'), [baselineTable(view)]),

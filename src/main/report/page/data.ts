@@ -11,6 +11,7 @@ import {
 } from '../../../shared/results/counting/series/second-counts.ts'
 import type { ErrorGroup, HeldPoint, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { loadInResults, type ReachedLoad } from '../../../shared/overview/load.ts'
+import { ANSWER_FIGURES, answersFrom, asAnswerLines } from '../../../shared/charts/answer-charts.ts'
 import { asMonitored, metricCharts, metricsIn } from '../../../shared/charts/metric-charts.ts'
 import type { OwnMetric } from '../../../shared/task/metric-types.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
@@ -66,6 +67,8 @@ export interface ReportData extends Omit<ReportInput, 'summary' | 'planned'>, Pl
   monitored?: PackedSeries & { figures: (SeriesFigures | null)[] }
   /** Only with custom metrics. The columns are the lines of their charts. */
   metricSeries?: PackedSeries & { metrics: OwnMetric[] }
+  /** Only for a language model. The columns are `ANSWER_FIGURES`. */
+  answerSeries?: PackedSeries
 }
 
 /**
@@ -106,6 +109,7 @@ export function packReport(
     ...(meanRates && { meanRates }),
     stepSeries: packStepSeries(summary),
     ...packMetrics(points, seconds.spanMs),
+    ...packAnswers(points, seconds.spanMs),
     ...(indexes.length > 0 && {
       monitored: {
         ...packSeries(points, indexes, seconds.spanMs),
@@ -113,6 +117,12 @@ export function packReport(
       },
     }),
   }
+}
+
+function packAnswers(points: readonly Point[], spanMs: number): Pick<ReportData, 'answerSeries'> {
+  if (points.every(({ answers }) => answers === undefined)) return {}
+  const lines = points.map(({ atMs, answers }) => asAnswerLines(atMs, answers))
+  return { answerSeries: packSeries(lines, [...ANSWER_FIGURES.keys()], spanMs) }
 }
 
 function packMetrics(points: readonly Point[], spanMs: number): Pick<ReportData, 'metricSeries'> {
@@ -165,10 +175,15 @@ export function secondsIn({ seconds, summary }: ReportData): Point[] {
 
 /** The complete summary, for "Download data". */
 export function summaryIn(data: ReportData): Summary {
-  const { summary, monitored } = data
-  const points = secondsIn(data).map((point) =>
-    monitored === undefined ? point : { ...point, monitored: seriesValuesAt(monitored, point.atMs) },
-  )
+  const { summary, monitored, answerSeries } = data
+  const points = secondsIn(data).map((point) => {
+    const answers = answerSeries && answersFrom((_, index) => seriesValuesAt(answerSeries, point.atMs)[index] ?? null)
+    return {
+      ...point,
+      ...(monitored && { monitored: seriesValuesAt(monitored, point.atMs) }),
+      ...(answers && { answers }),
+    }
+  })
   return { ...summary, points }
 }
 

@@ -1,3 +1,4 @@
+import type { KeyFigure } from '../../../shared/overview/figures.ts'
 import { count, elapsed, latency } from '../../../shared/format.ts'
 import type { Goal } from '../../../shared/overview/overview.ts'
 import { furtherServers } from '../../../shared/environments/reached-servers.ts'
@@ -37,7 +38,7 @@ export function head({ data: { summary, zone, tags }, words, sentence }: ReportV
 /** Whether the run held, at what load, what was slow, and why. */
 export function firstScreen(view: ReportView): Markup {
   return html`<div id="first-screen">${verdict(view)}<div class="columns">
-    <div class="course"><div class="card">${figures(view)}<div id="overview">${overviewCard(view)}</div></div>${reasons(view)}</div>
+    <div class="course"><div class="card">${figures(view.overview.figures)}${figures(view.overview.answers)}<div id="overview">${overviewCard(view)}</div></div>${reasons(view)}</div>
     <div class="side">${goals(view)}${slowest(view)}${change(view)}</div>
   </div></div>`
 }
@@ -64,8 +65,9 @@ function firstOf<T>(items: T[], shown: number, list: (items: T[]) => Markup, mor
   ]
 }
 
-function figures({ overview }: ReportView): Markup {
-  return html`<dl class="tiles">${overview.figures.map(({ key, label, value, note, tone = '' }) => {
+function figures(all: readonly KeyFigure[]): Markup | null {
+  if (all.length === 0) return null
+  return html`<dl class="tiles">${all.map(({ key, label, value, note, tone = '' }) => {
     const [, number = value, unit = ''] = /^([<>]?[\d.,–]+)\s+(.*)$/.exec(value) ?? []
     return html`<div data-figure="${key}"><dt>${label}</dt><dd class="figure ${tone}">${number}${unit !== '' && html` <small>${unit}</small>`}</dd><dd class="beneath">${note}</dd></div>`
   })}</dl>`

@@ -43,7 +43,12 @@ export function targetOverTime(view: ReportView, window?: Band, showsAll = false
 
 /** The custom metrics, on the same time axis. */
 export function metricsOverTime(view: ReportView, window?: Band): Markup | null {
-  return view.seconds.length === 0 ? null : metricSection(view, sceneOf(view, window))
+  return view.seconds.length === 0 ? null : metricSection(view, sceneOf(view, window), 'metric')
+}
+
+/** The answers of a language model, on the same time axis. */
+export function answersOverTime(view: ReportView, window?: Band): Markup | null {
+  return view.seconds.length === 0 ? null : metricSection(view, sceneOf(view, window), 'answers')
 }
 
 /** Returns a function that looks up a node's name, because events contain only its id. */

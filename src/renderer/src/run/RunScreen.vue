@@ -120,7 +120,7 @@ useShortcuts({
         <LogCard :view="view" />
       </template>
       <template v-else>
-        <KeyFigures :view="shown" :figures="shownOverview.figures" />
+        <KeyFigures :view="shown" :figures="shownOverview.figures" :answers="shownOverview.answers" />
         <div class="middle">
           <NoResponseCard v-if="gotNoResponse(shown)" :view="shown" />
           <OverviewCard v-else :is-loading="series.isLoading.value" :generator="overview.generator" />

@@ -1,6 +1,7 @@
 import { errorKey } from '../../../shared/results/counting/totals/error-groups.ts'
 import type { HealthKind } from '../../../shared/results/sample.ts'
-import type { ChartPoint, HeldPoint, StepPoint } from '../../../shared/results/summary.ts'
+import { ANSWER_FIGURES, answersFrom } from '../../../shared/charts/answer-charts.ts'
+import type { AnswerPoint, ChartPoint, HeldPoint, StepPoint } from '../../../shared/results/summary.ts'
 import type { MonitoredPoint } from '../../../shared/results/views/monitored.ts'
 import type { MeasuredPoint, MetricLine } from '../../../shared/charts/metric-charts.ts'
 import { PackedMetrics } from './packed-metrics.ts'
@@ -64,6 +65,7 @@ class Block {
   readonly monitored: SeriesBlock
   readonly metrics: PackedMetrics
   readonly held: HeldBlock
+  readonly answers: AnswerBlock
   /** For each group of a second: its index in `#groups`, its count, and the count of each of its answers. */
   readonly #errors: NumberLists
   readonly #groups: Group[] = []
@@ -86,6 +88,7 @@ class Block {
     this.monitored = new SeriesBlock(points)
     this.metrics = new PackedMetrics(points)
     this.held = new HeldBlock(points)
+    this.answers = new AnswerBlock(points)
     const indexes = new Map<string, number>()
     this.#errors = new NumberLists(
       points.map(({ errors }) =>
@@ -152,23 +155,40 @@ class HeldBlock {
   }
 }
 
+/** Takes no room in a run without a language model. */
+class AnswerBlock {
+  readonly #figures: Columns<keyof AnswerPoint> | null
+
+  constructor(seconds: readonly (Pick<ChartPoint, 'answers'> | undefined)[]) {
+    const rows = seconds.map((second) => second?.answers)
+    this.#figures = rows.some((row) => row !== undefined) ? new Columns(ANSWER_FIGURES, rows) : null
+  }
+
+  at(index: number): AnswerPoint | undefined {
+    const figures = this.#figures
+    return figures === null ? undefined : answersFrom((name) => figures.at(name, index))
+  }
+}
+
 /** The results of one step for each second. Null for a second without results. */
 class StepBlock {
   readonly #figures: Columns<(typeof STEP_FIGURES)[number]>
   readonly #heat: NumberLists
   readonly #held: HeldBlock
+  readonly #answers: AnswerBlock
 
   constructor(seconds: readonly (StepPoint | undefined)[]) {
     this.#figures = new Columns(STEP_FIGURES, seconds)
     this.#heat = new NumberLists(seconds.map((second) => second?.heat ?? []))
     this.#held = new HeldBlock(seconds)
+    this.#answers = new AnswerBlock(seconds)
   }
 
   at(index: number): StepPoint | null {
     const completed = this.#figures.at('completed', index)
     if (completed === null) return null
     const of = (name: (typeof STEP_FIGURES)[number]): number | null => this.#figures.at(name, index)
-    const held = this.#held.at(index)
+    const [held, answers] = [this.#held.at(index), this.#answers.at(index)]
     return {
       completed,
       failed: of('failed') ?? 0,
@@ -182,6 +202,7 @@ class StepBlock {
       ...(of('unanswered') !== null && { unanswered: of('unanswered')! }),
       ...(of('inFlight') !== null && { inFlight: of('inFlight')! }),
       ...(held && { held }),
+      ...(answers && { answers }),
       heat: this.#heat.at(index),
     }
   }
@@ -312,6 +333,9 @@ class PackedSecond implements ChartPoint, MonitoredPoint, MeasuredPoint {
   }
   get held(): HeldPoint | undefined {
     return this.#block.held.at(this.#index)
+  }
+  get answers(): AnswerPoint | undefined {
+    return this.#block.answers.at(this.#index)
   }
   get moreSteps(): string | undefined {
     return this.#block.moreSteps[this.#index]

@@ -47,6 +47,7 @@ export function mergeSeconds(
   const [response, service, lag] = [merged('response'), merged('service'), merged('lag')]
   const sum = (name: (typeof COUNTS)[number] | 'target'): number => points.reduce((all, point) => all + point[name], 0)
   const highestOf = (name: 'cpuPercent' | 'loopLagMs'): number => Math.max(0, ...points.map((point) => point[name]))
+  const answers = known.map(({ stream }) => stream).reduce(withAnswers, undefined)
   const point: Point = {
     atMs: (second + 1) * 1000,
     warmup: (second + 1) * 1000 <= measuredFromMs,
@@ -70,11 +71,17 @@ export function mergeSeconds(
     ...mergedMetrics(known),
     ...timingsOfPoint(points.flatMap(({ serverTiming = [] }) => serverTiming)),
     ...heldTogether(points.map(({ held }) => held)),
-    ...answersOfPoint(known.map(({ stream }) => stream).reduce(withAnswers, undefined)),
+    ...answersOfPoint(answers),
   }
   const answered = points.reduce((all, one) => all + answeredIn(one), 0)
   Object.assign(point, unansweredField(point, answered))
-  return { point, response: response.encode(), service: service.encode(), lag: lag.encode() }
+  return {
+    point,
+    response: response.encode(),
+    service: service.encode(),
+    lag: lag.encode(),
+    ...(answers && { stream: answers.encode() }),
+  }
 }
 
 function stepsOfScenarios(parts: readonly (MergedSecond | undefined)[]): Pick<Point, 'moreSteps'> {

@@ -1,5 +1,6 @@
 import { roundedRate, type RateUnit } from '../../format.ts'
 import { heldOfRun } from '../counting/totals/held-points.ts'
+import { answersOfRun } from '../counting/figures/answer-figures.ts'
 import { rateUnitOf } from '../counting/figures/iterations.ts'
 import { failureRate, sumOfRequests, withHeld, type RequestCounts } from '../failed-requests.ts'
 import type { RunTotals } from '../run.ts'
@@ -59,5 +60,6 @@ function totalsOf({
     inFlight: 0,
     bytesReceived: bytes.received,
     ...heldOfRun(stream),
+    ...answersOfRun(stream),
   }
 }

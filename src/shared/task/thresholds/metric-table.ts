@@ -83,7 +83,7 @@ export const METRIC_TABLE = {
     k6Name: 'http_reqs',
     initial: ['>=', '50/s'],
   },
-  /** It can also be limited as a share of all requests. */
+  /** It is limited as a rate, or as a share of all requests. */
   goodput: {
     ...COUNT,
     per: 'responses',

@@ -87,7 +87,8 @@ function withName(text: string): { name: string | undefined; condition: string }
 function parseCondition(metric: string, operator: Bound, limit: string): ParsedThreshold {
   if (/^stream\b/i.test(metric)) return parseOfStream(metric, operator, limit)
   const known = metricNamed(metric)
-  if (known?.name === 'goodput' && limit.endsWith('%')) return parseShare(known.name, operator, limit)
+  // As a count, `goodput > 0.95` would always pass.
+  if (known?.name === 'goodput' && !PER_TIME.test(limit)) return parseShare(known.name, operator, limit)
   if (known?.kind === 'share') return parseShare(known.name, operator, limit)
   if (known?.kind === 'count' && !('ofStream' in known)) return parseCount(known.name, operator, limit)
   return parseLatency(metric, operator, limit)

@@ -69,11 +69,12 @@ function summaryWith(thresholds: string[]): Summary {
 
 describe.each(METRICS)('the metric $name', (metric) => {
   const name = written(metric)
-  const [met, missed] = ['>=', '<'].map((operator) => `${name}${operator}0${metric.unit}`)
-  const expression = `${name}<5${metric.unit}`
+  const unit = metric.name === 'goodput' ? '/s' : metric.unit
+  const [met, missed] = ['>=', '<'].map((operator) => `${name}${operator}0${unit}`)
+  const expression = `${name}<5${unit}`
 
   test('is parsed in any case, and written back', () => {
-    for (const text of [expression, `${name.toUpperCase()} < 5${metric.unit}`]) {
+    for (const text of [expression, `${name.toUpperCase()} < 5${unit}`]) {
       const threshold = thresholdOf({ expression: text })!
       expect(metricOfThreshold(threshold)).toBe(metric)
       expect(formatThreshold(threshold)).toBe(expression)
@@ -81,7 +82,7 @@ describe.each(METRICS)('the metric $name', (metric) => {
   })
 
   test('is accepted and offered only in its scopes', () => {
-    const texts = [`chat: ${expression}`, `iteration_duration: ${expression}`, `${name}{status:200}<5${metric.unit}`]
+    const texts = [`chat: ${expression}`, `iteration_duration: ${expression}`, `${name}{status:200}<5${unit}`]
     expect(texts.map((text) => parseThreshold(text).ok)).toEqual(
       (['step', 'iteration', 'status'] as const).map((scope) => hasScope(metric, scope)),
     )
@@ -92,7 +93,7 @@ describe.each(METRICS)('the metric $name', (metric) => {
   test('is judged, and its judgement is in the k6 summary', () => {
     const scopes = hasScope(metric, 'step') ? ['', 'chat: '] : ['']
     const summary = summaryWith(scopes.flatMap((scope) => [scope + met, scope + missed]))
-    const judged = (ok: boolean): object => ({ ok, unit: metric.unit, value: expect.any(Number) })
+    const judged = (ok: boolean): object => ({ ok, unit, value: expect.any(Number) })
     expect(summary.thresholds).toMatchObject(scopes.flatMap(() => [judged(true), judged(false)]))
     const { metrics } = k6DataOf(summary)
     for (const [i, { expression: shown, ok, value }] of summary.thresholds.entries()) {

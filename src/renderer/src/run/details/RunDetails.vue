@@ -10,6 +10,7 @@ import { stepRowsOfView } from '../../../../shared/results/views/step-rows.ts'
 import { useRunCharts } from '../../charts/run-charts.ts'
 import { gotNoResponse, noResponsesKey } from '../../labels/run-state.ts'
 import { useText } from '../../locales/use-text.ts'
+import AnswersCard from './AnswersCard.vue'
 import ErrorsCard from './ErrorsCard.vue'
 import CurveCard from '../findings/CurveCard.vue'
 import type { Evidence } from '../findings/evidence.ts'
@@ -80,6 +81,13 @@ const target = computed(() => {
       <ScenariosCard :view="view" />
       <TableCards :view="view" :topics="['scenarios']" />
       <VerdictCard v-if="scenario" :view="shown" :overview="shownOverview" :label="scenario.name" />
+    </FoldSection>
+    <FoldSection v-if="shown.stream?.firstText" :folds="folds" name="answers" :title="t('answers.title')">
+      <div class="columns">
+        <div><AnswersCard :view="shown" /></div>
+        <div><TableCards :view="shown" :topics="['answers']" except="answer-parts" /></div>
+      </div>
+      <TableCards :view="shown" :topics="['answers']" only="answer-parts" />
     </FoldSection>
     <FoldSection :folds="folds" name="errors" :title="t('fold.errors')" v-bind="errors">
       <div class="columns">

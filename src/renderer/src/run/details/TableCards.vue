@@ -9,8 +9,8 @@ import ScrolledTable from '../../components/ScrolledTable.vue'
 import { useText } from '../../locales/use-text.ts'
 import { useTableReader } from '../common/use-table-reader.ts'
 
-/** A card for each table of these topics. `except` names a table that has a card of its own. */
-const props = defineProps<{ view: RunView; topics: readonly Topic[]; except?: string }>()
+/** A card for each table of these topics. `except` names a table that has a place of its own, and `only` fills that. */
+const props = defineProps<{ view: RunView; topics: readonly Topic[]; except?: string; only?: string }>()
 const { part, stretch, view: whole } = useRunCharts()
 const { t } = useText()
 const reader = useTableReader()
@@ -21,7 +21,7 @@ const tables = computed(() => {
   const source = { ...props.view, ...(tracing && { tracing: { ...run.spec.tracing, ...tracing } }), part: part.value }
   return props.topics
     .flatMap((topic) => resultTables(topic, source, reader.value))
-    .filter(({ id }) => id !== props.except)
+    .filter(({ id }) => id !== props.except && id === (props.only ?? id))
 })
 
 /** The figures always cover the whole run. During a zoom, the subtitle points this out. */

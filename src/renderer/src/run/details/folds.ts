@@ -4,7 +4,7 @@ import type { Matters } from '../../../../shared/overview/generator.ts'
 import { ownMetricsOf } from '../../../../shared/task/thresholds/own-metrics.ts'
 import { remember, rememberedNames } from '../../stores/remembered.ts'
 
-const FOLDS = ['scenarios', 'steps', 'errors', 'times', 'metrics', 'target', 'script', 'generators'] as const
+const FOLDS = ['scenarios', 'answers', 'steps', 'errors', 'times', 'metrics', 'target', 'script', 'generators'] as const
 export type FoldName = (typeof FOLDS)[number]
 
 export interface Folds {
@@ -50,7 +50,8 @@ export function matteringFolds(view: RunView, matters: Matters): FoldName[] {
   const reasons: Partial<Record<FoldName, boolean>> = {
     scenarios: view.run.endedAt === null,
     errors: view.errors.length > 0,
-    times: view.stream !== undefined,
+    answers: view.stream?.firstText !== undefined,
+    times: view.stream !== undefined && (view.stream.firstText === undefined || view.stream.held !== undefined),
     metrics: ownMetricsOf(view.run.spec).length > 0,
     generators: matters.generator,
   }

@@ -14,7 +14,7 @@ import RunTile from '../common/RunTile.vue'
 import TileRow from '../common/TileRow.vue'
 
 /** The load, the response time and the errors of the run or the selected scenario, or of the zoomed time range. */
-const props = defineProps<{ view: RunView; figures: readonly KeyFigure[] }>()
+const props = defineProps<{ view: RunView; figures: readonly KeyFigure[]; answers: readonly KeyFigure[] }>()
 const { stretch, users, scenario } = useRunCharts()
 const { t } = useText()
 const shown = computed(() =>
@@ -30,6 +30,12 @@ function spanOf({ key }: KeyFigure): string | undefined {
   return key === 'rate' && rateSeconds !== undefined
     ? t('tile.last', { time: formatDuration(rateSeconds * 1000) })
     : t('tile.recent')
+}
+
+/** Seconds have too little of a language model's answers to give the percentiles of a zoomed range. */
+function spanOfAnswers({ key }: KeyFigure): string | undefined {
+  if (props.view.run.endedAt === null) return t(key === 'goodput' ? 'tile.whole' : 'tile.recent')
+  return stretch.value === null ? scenario.value?.name : t('tile.whole')
 }
 
 /**
@@ -68,6 +74,18 @@ function stretchFigures(
       :figure="figure.value"
       :span="spanOf(figure)"
       :tone="figure.tone"
+      :data-testid="`tile-${figure.key}`"
+    >
+      {{ figure.note }}
+    </RunTile>
+  </TileRow>
+  <TileRow v-if="answers.length > 0" data-testid="answer-figures">
+    <RunTile
+      v-for="figure in answers"
+      :key="figure.key"
+      :name="figure.label"
+      :figure="figure.value"
+      :span="spanOfAnswers(figure)"
       :data-testid="`tile-${figure.key}`"
     >
       {{ figure.note }}

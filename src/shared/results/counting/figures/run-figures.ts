@@ -27,6 +27,7 @@ import { mergeErrors } from '../totals/error-groups.ts'
 import { distributionOf } from '../totals/time-figures.ts'
 import type { CodeDelays } from '../totals/generator-delay.ts'
 import { heldOfRun, noneHeldNow } from '../totals/held-points.ts'
+import { answersOfRun, answersOfSeconds } from './answer-figures.ts'
 import { goodOfStep, goodOfWorkload, goodputOf, sumOfGood } from './goodput.ts'
 import { ITERATION_DURATION, requestsPerSecond } from './iterations.ts'
 import { hasKeptUp, jointRates, requestSeconds, stepSeconds, type JointRates } from './joint-rates.ts'
@@ -213,6 +214,7 @@ export class RunFigures {
     const { total, parts } = this.sums
     const { requestRate, ...rates } = this.rates()
     const last = this.#run.recentSeconds.at(-1)?.point
+    const stream = this.stream()
     return {
       ...rates,
       ...(this.#hasSteps && { requestRate, endedRequests: endedRequestsIn(total, parts) }),
@@ -226,7 +228,8 @@ export class RunFigures {
       ...timesOf(total.times.response, total.times.service, total.times.lag),
       inFlight: last?.inFlight ?? 0,
       bytesReceived: total.counts.bytesReceived,
-      ...heldOfRun(this.stream(), this.ended ? undefined : last),
+      ...heldOfRun(stream, this.ended ? undefined : last),
+      ...answersOfRun(stream),
     }
   }
 
@@ -235,7 +238,8 @@ export class RunFigures {
     const seconds = this.#run.recentSeconds
     if (this.ended || seconds.length === 0) return this.totals()
     const recent = recentTotals(seconds, this.load.model === 'open', this.#recentFailures)
-    return { ...noneHeldNow(this.sums.total), ...this.#shown.recent(recent) }
+    const { total } = this.sums
+    return { ...noneHeldNow(total), ...this.#shown.recent(recent), ...answersOfSeconds(seconds, total.stream) }
   }
 
   /** Share of failed iterations in the last 5 closed seconds, 0–1. Null if fewer are closed or nothing happened in them. */

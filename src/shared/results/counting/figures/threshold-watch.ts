@@ -137,27 +137,34 @@ function watched(text: string, failingSinceMs: number | null): Watched {
   return { threshold: parsed.threshold, expression: formatThreshold(parsed.threshold), failingSinceMs }
 }
 
+/** What the values of a run need besides its tally. */
+interface RunBasis {
+  /** Null without a target rate. */
+  ofTarget: number | null
+  /** Iterations per second. */
+  achieved: number
+  /** The duration of the run. */
+  seconds?: number
+  /** What requests of steps are divided by. */
+  requestSeconds?: number
+  hasSteps?: boolean
+  isScript?: boolean
+  /** Iterations that have not ended yet. */
+  inProgress?: number
+  /** Answered iterations per second in which users began them. */
+  begun?: number | undefined
+  /** Of all scenarios. */
+  good?: GoodRequests
+}
+
 /**
  * The unrounded values that thresholds are compared with.
- * @param rates `ofTarget`: null without a target rate. `achieved`: iterations per second. `seconds`: run duration.
- * `requestSeconds`: what requests of steps are divided by. `inProgress`: iterations that have not ended yet.
- * `begun`: answered iterations per second in which users began them. `good`: of all scenarios.
  * @param parts the step or transaction for each element of `steps`.
  * @param secondsOf see `stepSeconds`.
  */
 export function figuresOf(
   total: TallyTotal,
-  rates: {
-    ofTarget: number | null
-    achieved: number
-    seconds?: number
-    requestSeconds?: number
-    hasSteps?: boolean
-    isScript?: boolean
-    inProgress?: number
-    begun?: number | undefined
-    good?: GoodRequests
-  },
+  rates: RunBasis,
   parts: readonly MeasuredPart[] = [],
   secondsOf: (step: StepTotal) => number | null = () => null,
 ): ThresholdFigures {

@@ -79,7 +79,7 @@ export function withoutDelay(
   /** Adds the requests of the iterations that were held back. */
   const withHeldBack = (requests: number): number =>
     requests + heldBack * (counts.completed === 0 ? 1 : requests / counts.completed)
-  const iterations = shown.count('iterations')
+  const [iterations, { rateOfTarget }] = [shown.count('iterations'), shown]
   const corrected: Partial<Record<CountName, number>> = {
     iterations: iterations + heldBack,
     dropped: Math.max(0, counts.dropped - heldBack),
@@ -94,10 +94,7 @@ export function withoutDelay(
     ...streamWithoutDelay(total.stream, delay.delays),
     lagMs: (stat) => shown.lagMs(stat),
     errorRate: withFewerFailures(shown.errorRate, iterations - shown.succeeded, delay.failures + slow),
-    rateOfTarget:
-      shown.rateOfTarget === null || heldBack === 0
-        ? shown.rateOfTarget
-        : shown.rateOfTarget + heldBack / counts.planned,
+    rateOfTarget: rateOfTarget === null || heldBack === 0 ? rateOfTarget : rateOfTarget + heldBack / counts.planned,
     count: (name) => corrected[name] ?? shown.count(name),
     succeeded: withHeldBack(Math.min(iterations, shown.succeeded + delay.failures + slow)),
     requests: withHeldBack(counts.requests),

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { parseThreshold } from '../../../../../src/shared/task/thresholds/threshold-parser.ts'
 import { serve } from '../../../../support/answering-server.ts'
 import { runFlow } from '../../../../support/flow-run.ts'
 import { runUsers, step } from '../../../../support/simulated-users.ts'
@@ -16,7 +17,7 @@ test('counts the requests that pass their checks, also if their iteration goes o
       load: { rate: 4, duration: '10s' },
       steps: [step('list', { checks: ['$.ok == true'], onFailure: 'continue' }), step('pay')],
       flow: [{ transaction: 'shop', do: ['list', 'pay'] }],
-      thresholds: ['goodput > 80%', 'goodput >= 7/s', 'goodput >= 71', 'list: goodput > 80%', 'list: goodput >= 3/s'],
+      thresholds: ['goodput > 80%', 'goodput >= 7/s', 'goodput > 7/s', 'list: goodput > 80%', 'list: goodput >= 3/s'],
     },
     ({ n }) => ({ body: JSON.stringify({ ok: n % 4 !== 0 }) }),
   )
@@ -25,10 +26,14 @@ test('counts the requests that pass their checks, also if their iteration goes o
   expect(figures.thresholds().map(({ value, ok }) => [value, ok])).toEqual([
     [87.5, true],
     [7, true],
-    [70, false],
+    [7, false],
     [75, false],
     [3, true],
   ])
+})
+
+test('needs a unit, because a share without one would pass as a count', () => {
+  expect(parseThreshold('goodput > 0.95')).toMatchObject({ ok: false, problem: { hint: expect.stringContaining('%') } })
 })
 
 test('has the rate of all requests if none fails, also while users finish their last visits', async () => {
