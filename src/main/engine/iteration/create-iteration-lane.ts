@@ -122,7 +122,9 @@ export async function createIterationLane(
   if (code !== undefined) toSteps.executesCode = true
   const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
   const holds = await holdsOf({ spec, steps: compiled.steps, flights, sink, seed: 0, ...holding })
-  const sockets = lanes.includes('websocket') ? await socketsOf({ spec, requests, flights, holds: holds! }) : null
+  const sockets = lanes.includes('websocket')
+    ? await socketsOf({ spec, requests, flights, holds: holds!, toRedirects })
+    : null
   const creators = await Promise.all(
     lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
   )
@@ -309,6 +311,7 @@ function asExchanges(sink: LaneSink, server: string): IterationSink {
         ? sink.sent(iteration.dueAt, sentAt - waitedMs, bytes, n)
         : sink.redirected?.(bytes, redirect === null ? server : originText(redirect)),
     resent: ({ iteration, n }, bytes, challenge) => sink.resent?.(iteration.dueAt, bytes, n, challenge),
+    streamTotals: ({ iteration, n }) => sink.streamCounters?.(iteration.dueAt, n) ?? [],
     judge: () => null,
     responded: ({ iteration, sentAt, headAt, n, details, waitedMs }, { status, bytesReceived, head, body }, now) => {
       describe(n, details)

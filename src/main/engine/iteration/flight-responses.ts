@@ -56,6 +56,7 @@ export class FlightResponses {
     exchange.body = body
     exchange.grpc = grpc
     exchange.answer = flight.details.answer
+    exchange.isStream = compiled.steps[flight.step]!.request.stream !== undefined && flight.owner.kind === 'step'
     exchange.encodedBytes = exchange.unconverted = null
     exchange.bytesReceived = flight.received
     exchange.responseTimeMs = now - flight.dueAt

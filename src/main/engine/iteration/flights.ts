@@ -82,7 +82,8 @@ export class Flights {
   /** Sends the request that a redirect asks for, or that code has made, or else that of the step. */
   send(flight: Flight): void {
     const { step } = flight
-    const other = flight.redirect ?? flight.own
+    // A WebSocket stays with the lane of its steps, wherever a redirect leads.
+    const other = flight.redirect?.message === null ? flight.redirect : flight.own
     this.#sendInTurn(other === null ? this.stepLanes[step]! : this.#laneTo(other, step, true), flight)
   }
 
@@ -159,6 +160,7 @@ export class Flights {
         if (flight.sentAt === 0) flight.sentAt = sentAt
       },
       ...streamSinkOf(sink, flights),
+      firstSentAt: (slot) => flights[slot]!.sentAt,
       holderFor: (slot) => holds?.holderFor(flights[slot]!),
       detailsOf: (slot) => flights[slot]!.details,
       resent: (_, bytes, slot, challenge) => sink.resent?.(flights[slot]!, bytes, challenge),

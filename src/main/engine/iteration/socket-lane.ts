@@ -1,3 +1,4 @@
+import { errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/sockets.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { StepsWorkload } from '../../../shared/task/workload.ts'
@@ -21,6 +22,7 @@ import {
   type SocketPlan,
   type StepMessage,
 } from './socket-plans.ts'
+import { isRedirect } from './targets/redirects.ts'
 import type { StepRequests } from './step-requests.ts'
 import type { VirtualUser } from './state/virtual-user.ts'
 
@@ -29,6 +31,8 @@ export interface SocketLaneParts {
   requests: StepRequests
   flights: readonly Flight[]
   holds: Pick<Holds, 'holderFor'>
+  /** For connections to the other servers that redirects name. */
+  toRedirects: LaneOptions
 }
 
 interface StepExchange extends Exchange {
@@ -76,6 +80,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
   readonly #sink: LaneSink
   readonly #plans: ReadonlyMap<number, SocketPlan>
   readonly #kinds: ReadonlySet<SocketKind>
+  readonly #origin: string
   readonly #opener: SocketOpener
   readonly #timeouts: Timeouts
   /** In the order of their deadlines. */
@@ -95,6 +100,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     this.#sink = sink
     this.#plans = socketPlans(parts.spec, steps)
     const own = [...this.#plans.values()].filter(({ step }) => originKey(steps[step]!.request) === originKey(target))
+    this.#origin = originKey(target)
     this.#kinds = new Set(own.map(({ kind }) => kind))
     this.#opener = new SocketOpener({ ...target, alpn: ['http/1.1'] }, options, (...phases) => (this.#phases = phases))
     this.#timeouts = timeoutsOf(options.timeoutMs)
@@ -177,6 +183,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
   failed(exchange: StepExchange, { kind, message }: Failure, refusal?: Refusal): void {
     if (!this.#exchanges.has(exchange)) return
     const { dueAt, sentAt, socket, slot } = exchange
+    if (refusal !== undefined && isRedirect(refusal.status)) return this.#redirected(exchange, refusal)
     if (socket.isClosed) this.#restoreLater(exchange)
     if (refusal !== undefined) return this.replied(exchange, refusal.head, refusal.body, refusal.status)
     this.#exchanges.delete(exchange)
@@ -212,6 +219,17 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     socket.begin(exchange)
   }
 
+  /** If the redirect is followed, the step is sent to this lane again, and nothing has to be restored. */
+  #redirected(exchange: StepExchange, { status, head, body }: Refusal): void {
+    const { dueAt, sentAt, socket, slot } = exchange
+    const [flight, now] = [this.#parts.flights[slot]!, performance.now()]
+    this.#exchanges.delete(exchange)
+    flight.request = flight.redirect ?? socket.bare
+    this.#sink.done(dueAt, sentAt, now, now, status, socket.takeReceived(), head, body, slot)
+    if ((flight.redirect ?? flight.request) === flight.request) this.#restoreLater(exchange)
+    this.#sink.idle(now)
+  }
+
   #failSoon(exchange: StepExchange, failure: Failure): void {
     this.#exchanges.add(exchange)
     setImmediate(() => this.failed(exchange, failure))
@@ -228,11 +246,14 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     if (known?.unreportedLoss != null && !opensAnew) return known
     const isUsable = known !== undefined && !known.isClosed && !opensAnew
     const { requests } = this.#parts
-    if (isUsable && (step !== opener || requests.fixedPathFor(flight) === known.request.path)) return known
+    const isRedirected = flight.redirect !== null
+    if (isUsable && (step !== opener || isRedirected || requests.fixedPathFor(flight) === known.firstPath)) return known
     const request = this.#openingFor(flight, opener)
-    if (isUsable && request.path === known.request.path) return known
+    if (isUsable && request.path === known.firstPath) return known
     known?.close()
     const socket = new UserSocket(request, kind, this)
+    socket.bare = flight.request
+    if (isRedirected && known !== undefined) socket.firstPath = known.firstPath
     flight.user.attach(kind, socket)
     if (step !== opener && known?.heartbeat != null) this.#setHeartbeat(socket, known.heartbeat)
     this.#connect(socket, flight)
@@ -256,7 +277,11 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
 
   #connect(socket: StepSocket, flight: Flight): void {
     const holder = this.#parts.holds.holderFor(flight)
-    this.#opener.openFor(flight.slot).then(
+    const opening =
+      originKey(socket.request) === this.#origin
+        ? this.#opener.openFor(flight.slot)
+        : this.#opener.openOther({ ...socket.request, alpn: ['http/1.1'] }, this.#parts.toRedirects)
+    opening.then(
       (connection) => {
         if (this.#options.maySend?.(performance.now()) === false)
           for (const exchange of this.#exchanges) if (exchange.socket === socket) this.#cancel(exchange)
@@ -265,7 +290,8 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
         this.#sink.connected(...this.#phases)
         socket.upgrade(connection, Math.max(SEARCHED_BODY_BYTES, this.#options.maxBodyBytes), holder)
       },
-      (error: LaneFailure) => socket.lose(error.failure),
+      (error: unknown) =>
+        socket.lose(error instanceof LaneFailure ? error.failure : { kind: 'tls', message: errorReason(error) }),
     )
   }
 
@@ -277,7 +303,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     const join = this.#joinOf(socket, plan, n)
     const ackId = plan.wantsAck ? ++this.#lastAckId : undefined
     const message = { payload, binary, sought: plan.soughtFor(n), namespace: join?.namespace, ackId }
-    flight.request = { ...socket.request, body: payload }
+    flight.request = flight.redirect ?? { ...socket.request, body: payload }
     // The query often has a token, and later steps do not send it.
     flight.path = plan.step === plan.opener ? socket.request.path : socket.request.path.split('?', 1)[0]!
     return {

@@ -1,9 +1,7 @@
-import { msg } from '../../../shared/messages/en/holds.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 import type { ContentDecoder } from '../measure/content-decoder.ts'
-import { headerValues } from '../transport/common/response-head.ts'
 import type { StreamSink } from '../transport/streams/stream-reader.ts'
 import type { CodeOfLane } from './step-code.ts'
 import type { CompiledStep, CompiledSteps } from './compile-steps.ts'
@@ -44,7 +42,6 @@ export class StepResponses {
       this.#code !== null ||
       (compiled.cookies && compiled.mayContinue(flight.step)) ||
       this.#stepOf(flight).readsResponse ||
-      this.#stepOf(flight).request.stream?.isHeld === true ||
       this.#stepOf(flight).retries?.wantsHead(status, this.#stepOf(flight).request) === true ||
       (compiled.follow && isRedirect(status) && this.#stepOf(flight).followsRedirects) ||
       sink.wantsContent(flight, status)
@@ -77,8 +74,7 @@ export class StepResponses {
     const wrong = sink.judge(flight, exchange)
     const missing = this.#extract(flight, exchange)
     const unfit = sink.metrics?.ofStep(flight, this.#stepOf(flight).extracts) ?? null
-    const isHeld = this.#stepOf(flight).request.stream?.isHeld === true
-    const message = (isHeld ? unfitToHold(exchange) : null) ?? missing ?? unfit
+    const message = missing ?? unfit
     const failure = wrong ?? (message === null ? null : { status: 0, message })
     if (failure !== null)
       flight.failure = { kind: 'check', ...failure, hasNoResponse: false, lacksValue: missing !== null }
@@ -117,13 +113,6 @@ export class StepResponses {
   #stepOf({ step }: Flight): CompiledStep {
     return this.#parts.compiled.steps[step]!
   }
-}
-
-/** The default check accepts a redirect, such as one to the login page. The events of a compressed stream go unnoticed. */
-function unfitToHold({ status, head }: Exchange): Text | null {
-  if (status >= 300) return status < 400 ? msg('hold.redirected', { status }) : null
-  const encoding = headerValues(head?.toString('latin1') ?? '', 'content-encoding').find((one) => one !== 'identity')
-  return encoding === undefined ? null : msg('hold.compressed', { encoding: encoding.slice(0, 20) })
 }
 
 /** Records what lanes measure of streams, for the step that reads them. */

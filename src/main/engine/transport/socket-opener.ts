@@ -33,11 +33,12 @@ export class SocketOpener implements ConnectorOwner {
   readonly #callers = new Set<Caller>()
   /** The connections that are being opened, each with the timer for its timeout. */
   readonly #attempts = new Map<Attempt, NodeJS.Timeout>()
-  /** Each opens one socket with the certificate of a user. */
-  readonly #ofUsers = new Set<SocketOpener>()
+  /** Each opens one socket for {@link openOther}. */
+  readonly #others = new Set<SocketOpener>()
 
   constructor(destination: Destination, options: OpenerOptions, connected: LaneSink['connected'] = () => {}) {
-    this.#connector = new Connector(this, destination, { ...options, connectsPerTurn: Infinity })
+    // Not spread, because the options for redirects inherit their fields.
+    this.#connector = new Connector(this, destination, Object.create(options, { connectsPerTurn: { value: Infinity } }))
     this.#destination = destination
     this.#options = options
     this.#connected = connected
@@ -62,12 +63,17 @@ export class SocketOpener implements ConnectorOwner {
   async openFor(n: number): Promise<Socket> {
     const [{ tls }, { certifiedFor }] = [this.#destination, this.#options]
     if (tls?.isOfUser !== true || certifiedFor === undefined) return this.open()
-    const own = new SocketOpener({ ...this.#destination, tls: certifiedFor(tls, n) }, this.#options, this.#connected)
-    this.#ofUsers.add(own)
+    return this.openOther({ ...this.#destination, tls: certifiedFor(tls, n) }, this.#options)
+  }
+
+  /** Like {@link open}, for another destination. Rejects with AppError `bad-input` if its certificate cannot be used. */
+  async openOther(destination: Destination, options: OpenerOptions): Promise<Socket> {
+    const own = new SocketOpener(destination, options, this.#connected)
+    this.#others.add(own)
     try {
       return await own.open()
     } finally {
-      this.#ofUsers.delete(own)
+      this.#others.delete(own)
       own.close()
     }
   }
@@ -75,7 +81,7 @@ export class SocketOpener implements ConnectorOwner {
   /** Rejects all pending calls of {@link open}. Sockets that were already returned are not closed. */
   close(): void {
     this.#connector.close()
-    for (const own of this.#ofUsers) own.close()
+    for (const own of this.#others) own.close()
     for (const attempt of this.#attempts.keys()) {
       this.#forget(attempt)
       attempt.destroy()

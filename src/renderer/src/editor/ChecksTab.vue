@@ -45,11 +45,12 @@ const scopes = computed<Scope[]>(() => {
 
 /** The default check, which applies unless another one replaces it. */
 const defaultCheck = computed(() => {
-  const { protocol } = props.draft
+  const { protocol, step } = props.draft
   const checks = scopes.value.flatMap(({ rows }) => rows.map((row) => checkText(row)))
-  if (defaultCheckOf({ checks }, protocol) === null) return ''
+  const check = defaultCheckOf({ checks, request: { url: '', stream: step.request.stream || undefined } }, protocol)
+  if (check === null) return ''
   if (protocol === 'grpc') return t('editor.defaultGrpcCheck')
-  return t(hasCodeAfter() ? 'stepCode.defaultCheck' : 'editor.defaultCheck')
+  return t(hasCodeAfter() ? 'stepCode.defaultCheck' : 'editor.defaultCheck', { status: check.slice(-3) })
 })
 
 function hasCodeAfter(): boolean {

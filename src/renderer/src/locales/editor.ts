@@ -126,8 +126,8 @@ export const editorText = {
   'editor.checks': { en: 'Checks', 'zh-CN': '检查' },
   'editor.checksSub': { en: 'a failed check counts as an error', 'zh-CN': '未通过的检查计为错误' },
   'editor.defaultCheck': {
-    en: 'By default, status codes of 400 and above count as errors.',
-    'zh-CN': '默认情况下，400 及以上的状态码计为错误。',
+    en: 'By default, status codes of {status} and above count as errors.',
+    'zh-CN': '默认情况下，{status} 及以上的状态码计为错误。',
   },
   'editor.addCheck': { en: 'Add check', 'zh-CN': '添加检查' },
   'editor.thresholds': { en: 'Thresholds', 'zh-CN': '通过标准' },

@@ -68,8 +68,8 @@ export const stepCodeText = {
   'stepCode.type.boolean': { en: 'Always a boolean', 'zh-CN': '始终为布尔值' },
   'stepCode.type.json': { en: 'Always JSON', 'zh-CN': '始终为 JSON' },
   'stepCode.defaultCheck': {
-    en: 'A status of 400 or above fails the step, unless a test of its code expects this status.',
-    'zh-CN': '状态码达到 400 即视为步骤失败，除非其代码中的测试明确预期该状态码。',
+    en: 'A status of {status} or above fails the step, unless a test of its code expects this status.',
+    'zh-CN': '状态码达到 {status} 即视为步骤失败，除非其代码中的测试明确预期该状态码。',
   },
   'stepCode.log': { en: 'Log', 'zh-CN': '日志' },
   'stepCode.noLog': { en: 'The code has logged nothing.', 'zh-CN': '代码没有输出日志。' },

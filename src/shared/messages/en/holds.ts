@@ -5,7 +5,6 @@ import { common } from './common.ts'
 export const holds = {
   'hold.lost': 'connection lost: {reason}',
   'hold.silent': 'no message for {time}',
-  'hold.redirected': 'status {status} instead of a stream, which follows no redirects',
   'hold.invalid': '{value} is not a time, end or background.',
   'hold.example': 'Write a time such as 30s or 20s-40s, end (until the load ends) or background (during later steps).',
   'hold.noStream': 'Only a stream or a WebSocket can be held.',
@@ -23,7 +22,6 @@ export const holds = {
   'hold.inLogin': 'To stay connected during all iterations, write hold: background.',
   'hold.nothingFollows': 'Nothing follows this step, so its connection would be closed at once.',
   'hold.closed': 'A WebSocket that is closed after its step cannot stay open in the background.',
-  'hold.compressed': 'the stream is compressed ({encoding}), so its messages cannot be counted',
   'hold.neverReached': 'Users wait here until the load ends, so they would never hold the connection of a later step.',
   'hold.afterEnd': 'Users wait here until the load ends, so each sends "{step}" only once, after that.',
   'hold.useBackground': 'To go on while the connection is open, write hold: background.',

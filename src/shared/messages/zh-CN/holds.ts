@@ -3,7 +3,6 @@ import type { holds as english } from '../en/holds.ts'
 export const holds: Record<keyof typeof english, string> = {
   'hold.lost': '连接丢失：{reason}',
   'hold.silent': '{time} 内没有消息',
-  'hold.redirected': '得到状态 {status} 而不是流，流不跟随重定向',
   'hold.invalid': '{value}不是时长、end 或 background。',
   'hold.example': '请写时长（如 30s 或 20s-40s）、end（直到负载结束）或 background（在后续步骤期间）。',
   'hold.noStream': '只有流或 WebSocket 可以保持。',
@@ -21,7 +20,6 @@ export const holds: Record<keyof typeof english, string> = {
   'hold.inLogin': '要在所有迭代期间保持连接，请写 hold: background。',
   'hold.nothingFollows': '此步骤之后没有内容，连接会立即关闭。',
   'hold.closed': '在步骤之后关闭的 WebSocket 不能在后台保持打开。',
-  'hold.compressed': '流经过了压缩（{encoding}），无法统计其中的消息',
   'hold.neverReached': '用户会在这里等到负载结束，因此永远不会保持后续步骤的连接。',
   'hold.afterEnd': '用户会在这里等到负载结束，因此每个用户只在那之后发送一次“{step}”。',
   'hold.useBackground': '要在连接打开期间继续，请写 hold: background。',

@@ -68,7 +68,7 @@ type Parsed<T> = { ok: true; check: T } | { ok: false; problem: Problem }
 
 /** Applies unless a check or a test names the status, see `status-rule.ts`. */
 export const DEFAULT_STATUS_CHECK = 'status < 400'
-/** A redirect that is not followed is no stream. */
+/** A redirect that is not followed is neither a stream nor a WebSocket. */
 export const DEFAULT_STREAM_CHECK = 'status < 300'
 /** Applies over gRPC, where the trailers of the response hold the status of the call. */
 export const DEFAULT_GRPC_CHECK = 'grpc-status == OK'
@@ -184,7 +184,7 @@ function defaultBeside(checks: readonly Check[], { request }: CheckedTask, proto
   const subject = protocol === 'grpc' ? 'grpc-status' : 'status'
   if (protocol === 'tcp' || checks.some((check) => check.subject === subject && namesStatuses(check))) return null
   if (protocol === 'grpc') return DEFAULT_GRPC_CHECK
-  return request?.stream === undefined ? DEFAULT_STATUS_CHECK : DEFAULT_STREAM_CHECK
+  return request?.stream === undefined && protocol === 'http' ? DEFAULT_STATUS_CHECK : DEFAULT_STREAM_CHECK
 }
 
 function parsedChecks(expressions: readonly string[]): Check[] {

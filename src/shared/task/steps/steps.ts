@@ -83,9 +83,7 @@ export function stepTasks(spec: Workload): Workload[] {
         request: step.request,
         checks: [...(step.checks ?? []), ...spec.checks.filter((check) => fits(step, check))],
         ...(codeOfStep(spec, i, 'after').length > 0 && { code: { after: '' } }),
-        ...(step.follow === false || step.request.stream !== undefined || callsGrpc(step)
-          ? { transport: { ...spec.transport, follow: false } }
-          : {}),
+        ...(step.follow === false || callsGrpc(step) ? { transport: { ...spec.transport, follow: false } } : {}),
       }))
 }
 

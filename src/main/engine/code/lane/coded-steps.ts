@@ -4,7 +4,7 @@ import { show } from '../../../../shared/suggest.ts'
 import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../../shared/task/code.ts'
 import { adaptersOf } from '../../../../shared/task/code/code-mentions.ts'
 import { habitsIn, type Habits } from '../../../../shared/task/code/habits.ts'
-import { DEFAULT_GRPC_CHECK, DEFAULT_STATUS_CHECK, defaultCheckOf } from '../../../../shared/task/expressions/check.ts'
+import { DEFAULT_STREAM_CHECK, defaultCheckOf } from '../../../../shared/task/expressions/check.ts'
 import {
   ARTILLERY_ADAPTER,
   BRUNO_ADAPTER,
@@ -90,8 +90,8 @@ interface CodedStep {
   after: readonly CompiledCode[]
   /** Null for code of the flow. */
   request(flight: Flight): StepRequest | null
-  /** The default check of the status is left to the time when the scripts have ended. */
-  checksStatus: boolean
+  /** The default check of the status, if it is left to the time when the scripts have ended. */
+  defaultCheck: string | null
   habits: Habits
   readPause: CompiledSteps['steps'][number]['readPause']
 }
@@ -179,7 +179,7 @@ class CodedSteps implements CodeOfLane {
         }),
         habits,
         readPause: compiled.steps[i]!.readPause,
-        checksStatus: task.code?.after !== undefined && defaultCheckOf(task) !== null,
+        defaultCheck: task.code?.after === undefined ? null : defaultCheckOf(task),
       }
     })
     this.#steps = [...ofTask, ...stepsOfFlowCode(spec, code, this.#habits)]
@@ -373,8 +373,9 @@ class CodedSteps implements CodeOfLane {
     // A test that has refused the status need not be repeated. A cancelled script may not have reached its test yet.
     const isTested = run.statusWatch?.isNamed === true || (run.statusWatch?.isCompared === true && run.failure !== null)
     if (StatusWatch.latest === run.statusWatch) StatusWatch.latest = null
-    if (this.#steps[flight.step]!.checksStatus && (run.checksStatus ?? !isTested) && !isCancelled) {
-      const { check, status, problem } = judgedByDefault(exchange)
+    const { defaultCheck: check } = this.#steps[flight.step]!
+    if (check !== null && (run.checksStatus ?? !isTested) && !isCancelled) {
+      const { status, problem } = judgedByDefault(check, exchange)
       sink.tested?.(flight, check, problem)
       const { goesOn: _, ...others }: Partial<StepFailure> = flight.failure ?? { isUntested: true }
       if (problem !== null)
@@ -426,10 +427,9 @@ class CodedSteps implements CodeOfLane {
   }
 }
 
-function judgedByDefault({ status, grpc }: Exchange): { check: string; status: number; problem: string | null } {
-  return grpc == null
-    ? { check: DEFAULT_STATUS_CHECK, status, problem: status < 400 ? null : statusText(status) }
-    : { check: DEFAULT_GRPC_CHECK, status: 0, problem: grpc.code === 0 ? null : `grpc ${grpc.text}` }
+function judgedByDefault(check: string, { status, grpc }: Exchange): { status: number; problem: string | null } {
+  if (grpc != null) return { status: 0, problem: grpc.code === 0 ? null : `grpc ${grpc.text}` }
+  return { status, problem: status < (check === DEFAULT_STREAM_CHECK ? 300 : 400) ? null : statusText(status) }
 }
 
 function codeUserOf({ codeState }: VirtualUser): CodeUser | null {
@@ -443,7 +443,7 @@ function stepsOfFlowCode(spec: Workload, code: TaskCode, habits: Habits): CodedS
     after: [],
     request: () => null,
     readPause: undefined,
-    checksStatus: false,
+    defaultCheck: null,
     habits,
   }))
 }

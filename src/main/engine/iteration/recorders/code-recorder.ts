@@ -2,8 +2,8 @@ import { decorated } from '../../../../shared/decorated.ts'
 import { english, mapText, type Text } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/engine.ts'
 import { OTHER_NAMES, type FoundNames } from '../../../../shared/results/counting/totals/found-names.ts'
-import { DEFAULT_GRPC_CHECK, DEFAULT_STATUS_CHECK } from '../../../../shared/task/expressions/check.ts'
-import { codePart } from '../../../../shared/task/steps/steps.ts'
+import { defaultCheckOf } from '../../../../shared/task/expressions/check.ts'
+import { codePart, stepTasks } from '../../../../shared/task/steps/steps.ts'
 import { countCodeTime } from '../../measure/code-time.ts'
 import { LogMasking } from '../../measure/log/log-masking.ts'
 import { maskTokens } from '../../measure/mask-log.ts'
@@ -61,12 +61,14 @@ class CodeRecorder {
   readonly #messages: VaryingTexts<Text>[]
   /** The master knows a default check by its name, so that is never masked or merged with those of tests. */
   readonly #defaultChecks: number[] = []
+  readonly #defaultNames: (string | null)[]
   /** New texts wait until their script pauses, because it may log or test a token before it sets it. */
   readonly #waiting: (() => void)[] = []
 
   constructor(parts: CodeRecorderParts, secretsOf: StepRecorder['secretsOf']) {
     this.#secretsOf = secretsOf
     this.#parts = parts
+    this.#defaultNames = stepTasks(parts.spec).map((task) => defaultCheckOf(task))
     this.#masking = new LogMasking(parts.recorder.scrub)
     this.#tests = parts.steps.map(() => new VaryingTexts(TEST_LIMITS))
     this.#messages = parts.steps.map(() => new VaryingTexts(MESSAGE_LIMITS))
@@ -111,7 +113,7 @@ class CodeRecorder {
     const { recorder, names, steps } = this.#parts
     // Shared code runs before the first step is due.
     const found = recorder.tallyFor(Math.max(iteration.dueAt, dueAt)).found!
-    const isDefault = name === (steps[step]!.request.grpc === undefined ? DEFAULT_STATUS_CHECK : DEFAULT_GRPC_CHECK)
+    const isDefault = name === this.#defaultNames[step]
     const known = isDefault ? this.#defaultChecks[step] : this.#tests[step]!.get(name)
     if (known !== undefined) return found.check(known, passed)
     this.#later(flight, (secrets) => {

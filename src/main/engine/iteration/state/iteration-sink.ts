@@ -1,6 +1,6 @@
 import type { Text } from '../../../../shared/messages/message.ts'
 import type { MetricKind } from '../../../../shared/results/counting/totals/metric-totals.ts'
-import type { StreamTotal } from '../../../../shared/results/counting/totals/stream-total.ts'
+import type { StreamCounter } from '../../../../shared/results/counting/totals/stream-total.ts'
 import type { OwnMetricType } from '../../../../shared/task/metric-types.ts'
 import type { SetupScope } from '../../../../shared/task/values/setup-variables.ts'
 import type { CheckFailure, Exchange } from '../../measure/checks.ts'
@@ -39,7 +39,7 @@ export interface IterationSink {
   /** See LaneSink.extraReply. */
   extraReply?(dueAt: number): void
   /** Where the measurements of the step's stream are recorded. */
-  streamTotals?(flight: Flight): StreamTotal[]
+  streamTotals?(flight: Flight): readonly StreamCounter[]
   /** Checks the response of the step. Returns why it failed, or null. */
   judge(flight: Flight, exchange: Exchange): CheckFailure | null
   /** The step got a response, which passed or failed. Head and body are valid only during the call. */

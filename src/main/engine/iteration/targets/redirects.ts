@@ -46,7 +46,8 @@ export function followRedirect(from: CompiledRequest, status: number, location: 
  * Throws LaneFailure `protocol` when the Location is invalid. @param location its bytes, one character each.
  */
 export function redirectedRequest(from: CompiledRequest, status: number, location: string): CompiledRequest {
-  const url = URL.parse(encoded(location), `${originKey(from)}${from.path}`)
+  const asHttp = from.message === null ? location : location.replace(/^ws(?=s?:)/i, 'http')
+  const url = URL.parse(encoded(asHttp), `${originKey(from)}${from.path}`)
   if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:')) {
     throw new LaneFailure('protocol', msg('failure.redirectTarget'))
   }

@@ -114,6 +114,8 @@ export interface LaneSink {
   ): void
   /** Called when a request for a stream is sent. Returns what counts its pieces and their times. */
   streamCounters?(dueAt: number, n: number): readonly StreamCounter[]
+  /** When the request was sent whose redirects have led to this one; 0 if it is the first. */
+  firstSentAt?(n: number): number
   /** Called when a request with `hold` is sent. Without a holder, its connection is closed after the response. */
   holderFor?(n: number): Holder | undefined
   /** The iteration failed. `sentAt` is 0 when it was never sent (no connection); it still counts as started. */

@@ -11,7 +11,7 @@ import { EventParser, MAX_NAME_BYTES } from './event-parser.ts'
 import { beginsJson, JsonLines } from './json-lines.ts'
 import { ModelEvents } from './model-events.ts'
 
-export type StreamSink = Pick<LaneSink, 'streamCounters' | 'holderFor'>
+export type StreamSink = Pick<LaneSink, 'streamCounters' | 'holderFor' | 'firstSentAt'>
 
 /** Undefined if no response of a lane is a stream. */
 export function streamPlans({ stream, source }: CompiledRequest): RequestSource['streamFor'] {
@@ -65,7 +65,10 @@ export class StreamReader implements ResponseReader {
 
   start(dueAt: number, sentAt: number, n: number): void {
     const plan = this.#planFor(n)
-    this.#response = plan === undefined ? null : new StreamedResponse(plan, this.#sink, dueAt, sentAt, n)
+    this.#response =
+      plan === undefined
+        ? null
+        : new StreamedResponse(plan, this.#sink, dueAt, this.#sink.firstSentAt?.(n) || sentAt, n)
   }
 
   /** Only a 2xx response is a stream; any other is read to its end. */

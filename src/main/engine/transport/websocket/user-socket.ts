@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
 import { msg } from '../../../../shared/messages/en/sockets.ts'
+import type { CompiledRequest } from '../common/compiled-request.ts'
 import type { Failure } from '../common/failure.ts'
 import type { Holder } from '../common/holder.ts'
 import { NOTHING } from '../common/message-socket.ts'
@@ -65,6 +66,10 @@ const CLOSED_BY_STEP: Failure = { kind: 'other', message: msg('socketStep.closed
 /** A WebSocket of one virtual user. Gives each message to the step that waits for it; parallel steps can share it. */
 export class UserSocket<T extends Exchange> {
   readonly request: SocketRequest
+  /** The path that its step has asked for, before any redirects. */
+  firstPath: string
+  /** The request without the cookies of its user, from which that of a redirect is built. */
+  bare: CompiledRequest | null = null
   isClosed = false
   /** Why it was lost, if no step has failed for that yet. */
   unreportedLoss: Failure | null = null
@@ -91,6 +96,7 @@ export class UserSocket<T extends Exchange> {
   constructor(request: SocketRequest, kind: SocketTraits, owner: SocketOwner<T>) {
     this.#mayEnd = kind.mayEnd
     this.request = request
+    this.firstPath = request.path
     this.#owner = owner
     this.inbox = kind.listeners.length > 0 ? new Inbox(kind.listeners, this) : null
     this.#session = !kind.isSocketIo

@@ -13,7 +13,7 @@ import {
 } from './websocket-frames.ts'
 import { splitHead, type Upgrade } from './websocket-upgrade.ts'
 
-/** An HTTP response with an error status instead of the upgrade. */
+/** An HTTP response with a redirect or an error status instead of the upgrade. */
 export interface Refusal {
   status: number
   head: Buffer
@@ -160,7 +160,7 @@ export class WebSocketClient implements MessageHandler {
     const failure = handshake.upgrade.judge(head)
     if (failure !== null) {
       const status = statusOf(head, 0, head.indexOf('\r\n'))
-      this.#lose(failure, status >= 400 ? { status, head, body: rest } : undefined)
+      this.#lose(failure, status >= 300 ? { status, head, body: rest } : undefined)
       return null
     }
     this.#handshake = null

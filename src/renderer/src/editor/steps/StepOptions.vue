@@ -30,7 +30,7 @@ const caches = computed(() =>
     <SwitchField v-model="hasAuth" :label="t('stepOptions.auth')" />
     <AuthTab v-if="step.auth" :key="index" class="nested" :auth="step.auth" :step="index" />
     <SwitchField
-      v-if="isHttp || !step.follow"
+      v-if="protocolOfForm(step.request) !== 'grpc' || !step.follow"
       :model-value="!step.follow"
       :label="t('stepOptions.noFollow')"
       @update:model-value="step.follow = !$event"

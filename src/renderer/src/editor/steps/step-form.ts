@@ -143,7 +143,7 @@ export function setProtocol(step: StepForm, protocol: Protocol): void {
   else request.url = withProtocol(request.url, protocol)
   if (!answersFor(responseSource(request)).includes(expectFields(request.expect).answer)) request.expect = ''
   if (protocol === 'http') return
-  step.follow = true
+  if (protocol !== 'websocket') step.follow = true
   step.embedded.isOn = false
 }
 

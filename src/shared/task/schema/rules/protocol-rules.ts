@@ -83,7 +83,7 @@ function httpProblems(spec: TaskSpec, has: (name: string) => boolean): Problem[]
 }
 
 /** Reports options that do not work for a streamed response, which is read while it arrives. */
-function streamProblems({ request, transport }: TaskSpec, stream: 'sse' | 'chunks'): Problem[] {
+function streamProblems({ request }: TaskSpec, stream: 'sse' | 'chunks'): Problem[] {
   const parsed = request.expect === undefined ? null : parseExpectation(request.expect)
   const unsupported: (Problem | false)[] = [
     parsed?.ok === true &&
@@ -93,7 +93,6 @@ function streamProblems({ request, transport }: TaskSpec, stream: 'sse' | 'chunk
         msg('stream.expectUnsupported', { expectation: parsed.expectation.answer, stream }),
         msg('hint.known', { known: supportedExpectations(stream) }),
       ),
-    transport.follow && problem('transport.follow', msg('stream.redirects'), msg('hint.remove')),
     request.method === 'HEAD' && problem('request.method', msg('stream.head'), msg('hint.use', { name: 'GET' })),
   ]
   return unsupported.filter((found) => found !== false)
@@ -280,7 +279,9 @@ function transportProblems(protocol: Protocol, { transport }: TaskSpec, written:
         msg('protocol.fromUrl'),
       ),
     transport.follow &&
-      problem('transport.follow', msg('protocol.noRedirects', { protocol: NAMES[protocol] }), msg('hint.remove')),
+      (protocol === 'websocket'
+        ? problem('transport.follow', msg('webSocket.followInSteps'), msg('webSocket.writeStep'))
+        : problem('transport.follow', msg('protocol.noRedirects', { protocol: NAMES[protocol] }), msg('hint.remove'))),
   ]
   return unsupported.filter((found) => found !== false)
 }

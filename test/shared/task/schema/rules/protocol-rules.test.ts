@@ -29,7 +29,6 @@ describe('a task that reads a stream', () => {
     [{ url: 'http://a.example', stream: 'chunks', expect: 'chunks 0' }, {}, 'request.expect', 'chunks 10'],
     [{ url: 'http://a.example', stream: 'lines' }, {}, 'request.stream', 'sse'],
     [{ url: 'http://a.example', stream: 'sse', method: 'HEAD' }, {}, 'request.method', 'Use GET.'],
-    [{ url: 'http://a.example', stream: 'sse' }, { transport: { follow: true } }, 'transport.follow', 'Remove it.'],
     [{ url: 'ws://a.example', stream: 'sse' }, {}, 'request.stream', 'Remove it.'],
     [{ url: 'ws://a.example', send: 'x', expect: 'events 3' }, {}, 'request.expect', 'contains "id"'],
   ])('is refused with path and hint: %j %j', (request, more, path, hint) => {
