@@ -35,6 +35,9 @@ const GROUPS: Group[] = [
   { title: 'signals.pool', signals: ['pool.used', 'pool.waiting'], limit: 'pool.size' },
   { title: 'signals.workers', signals: ['workers.busy', 'workers.waiting'], limit: 'workers.size' },
   { title: 'signals.proxy', signals: ['proxy.used', 'proxy.waiting'], limit: 'proxy.size' },
+  { title: 'signals.model', signals: ['model.running', 'model.waiting'] },
+  { signals: ['model.cache'] },
+  { signals: ['model.tokens'] },
   { signals: ['process.cpu'], limit: 'process.cpu_limit' },
   { signals: ['host.cpu', 'host.busiest_core', 'host.steal'] },
   {

@@ -47,6 +47,15 @@ export const SIGNALS = {
   'proxy.size': '',
   'proxy.waiting': '',
 
+  // The server of a language model. `model.cache` is its KV cache.
+  'model.running': '',
+  'model.waiting': '',
+  'model.wait_time': 'ms',
+  'model.cache': 'share',
+  'model.tokens': '/s',
+  'model.prompt_tokens': '/s',
+  'model.preemptions': '/s',
+
   'db.query_time': 'ms',
   'db.rate': '/s',
   'db.active': '',

@@ -44,6 +44,16 @@ describe('the rules', () => {
     expect(rulesOf(ramp(queueing, signals)).join(' ')).toBe(rules)
   })
 
+  it.each([
+    [0.5, ''],
+    [0.99, ' Its KV cache was full.'],
+  ])('name the queue of a language model whose cache is at %s', (cache, ending) => {
+    const signals: Signals = { 'model.waiting': [0, 85], 'model.running': [3, 8], 'model.cache': [0.2, cache] }
+    expect(diagnose(ramp(queueing, signals)).findings[0]?.text.split('req/s. ').at(-1)).toBe(
+      `Requests wait in the queue of the model "shop", about 85 at a time. It worked on at most 8 at once.${ending}`,
+    )
+  })
+
   it('give their figures in both languages', () => {
     const [finding] = diagnose(ramp(queueing, { ...POOL, 'db.query_time': 12 })).findings
     expect(finding).toMatchObject({ series: [0, 1, 2, 3], fromMs: 14_000, toMs: 30_000 })

@@ -2,6 +2,7 @@ import { SIGNALS, type Signal } from '../../../shared/task/signals.ts'
 import { DATABASES } from './databases.ts'
 import type { Exporter } from './exporter.ts'
 import { HOSTS } from './hosts.ts'
+import { MODELS } from './models.ts'
 import { OPENTELEMETRY_RUNTIMES } from './opentelemetry-runtimes.ts'
 import { OPENTELEMETRY } from './opentelemetry.ts'
 import { POD_LIMITS } from './pod-limits.ts'
@@ -23,6 +24,7 @@ export interface Recognized {
 /** The most useful first. If two rows give the same signal for a subject, the first one counts. */
 export const EXPORTERS: readonly Exporter[] = [
   ...POOLS,
+  ...MODELS,
   ...HOSTS,
   ...RUNTIMES,
   ...DATABASES,

@@ -33,11 +33,13 @@ export type Unaffected = Pick<Holder, 'index' | 'info'> & { ms: number }
 /** The signals that count requests, the innermost first. */
 const SIGNAL_MEANINGS = new Map<Signal, Meaning>([
   ['db.lock_waits', 'queue'],
+  ['model.waiting', 'queue'],
   ['pool.waiting', 'queue'],
   ['workers.waiting', 'queue'],
   ['proxy.waiting', 'queue'],
   ['queue.length', 'queue'],
   ['db.active', 'progress'],
+  ['model.running', 'progress'],
   ['workers.busy', 'progress'],
   ['server.active', 'progress'],
   ['server.connections', 'connection'],

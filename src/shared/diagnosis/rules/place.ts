@@ -10,6 +10,8 @@ import { mean } from '../evidence/statistics.ts'
 import { labelledSeriesName } from '../../results/counting/series/series-names.ts'
 import { joined, type Cause, type Rule } from './rule.ts'
 
+const FULL_CACHE = 0.9
+
 /** A series shows where the requests waited, or who turned them away, but no rule says why. */
 export const place: Rule = {
   name: 'place',
@@ -38,6 +40,8 @@ export function waitingPlaceCause(overload: Overload, { index, info, meaning, co
   switch (recognizedSignal(info)) {
     case 'queue.length':
       return { sentence: msg('finding.place.knownQueue', figures), evidence: [series] }
+    case 'model.waiting':
+      return modelQueueCause(overload, series, figures)
     case 'db.lock_waits':
     case 'db.active':
       return { sentence: msg('finding.place.database', figures), evidence: [series] }
@@ -51,6 +55,16 @@ export function waitingPlaceCause(overload: Overload, { index, info, meaning, co
     default:
       return { sentence: msg('finding.place.knownBehind', figures), evidence: [series] }
   }
+}
+
+/** A model admits requests as long as it has a free slot and room in its KV cache. */
+function modelQueueCause(overload: Overload, waiting: Watched, figures: { source: string; count: string }): Cause {
+  const [running, cache] = [overload.beside(waiting, 'model.running'), overload.beside(waiting, 'model.cache')]
+  const more = [
+    ...(running.max >= 1 ? [msg('finding.model.running', { count: count(running.max) })] : []),
+    ...(cache.after >= FULL_CACHE ? [msg('finding.model.cache')] : []),
+  ]
+  return { sentence: joined(msg('finding.place.model', figures), ...more), evidence: [waiting, running, cache] }
 }
 
 function slotKindOf({ signal }: Holder['info']): SlotKind | undefined {

@@ -34,6 +34,38 @@ const CASES: Case[] = [
     },
   ],
   [
+    'vLLM',
+    'two engines',
+    `vllm:num_requests_running{model_name="m",engine="0"} 3
+     vllm:num_requests_running{model_name="m",engine="1"} 4
+     vllm:num_requests_waiting{model_name="m",engine="0"} 5
+     vllm:kv_cache_usage_perc{model_name="m",engine="0"} 0.75
+     vllm:kv_cache_usage_perc{model_name="m",engine="1"} 0.5
+     vllm:generation_tokens_total{model_name="m",engine="0"} 10 310
+     vllm:prompt_tokens_total{model_name="m",engine="0"} 0 2000
+     vllm:num_preemptions_total{model_name="m",engine="0"} 1 3
+     vllm:request_queue_time_seconds_sum{model_name="m",engine="0"} 0 2
+     vllm:request_queue_time_seconds_count{model_name="m",engine="0"} 0 4`,
+    {
+      'm model.running': 7,
+      'm model.waiting': 5,
+      'm model.cache': 0.75,
+      'm model.tokens': 300,
+      'm model.prompt_tokens': 2000,
+      'm model.preemptions': 2,
+      'm model.wait_time': 500,
+    },
+  ],
+  [
+    'llama.cpp',
+    'with full slots',
+    `llamacpp:requests_processing 2
+     llamacpp:requests_deferred 6
+     llamacpp:tokens_predicted_total 0 128
+     llamacpp:prompt_tokens_total 0 270`,
+    { 'model.running': 2, 'model.waiting': 6, 'model.tokens': 128, 'model.prompt_tokens': 270 },
+  ],
+  [
     'windows_exporter',
     'interrupts counted once',
     `windows_cpu_time_total{core="0,0",mode="idle"} 0 0.4
