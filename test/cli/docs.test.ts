@@ -13,6 +13,7 @@ test('in a pipe, docs prints the index with topics in place of links', async () 
   expect(stdout).toContain('add think time (→ load/think-time)')
   expect(stdout).not.toContain('.md')
   expect(await runCli(['docs', 'qqqzzz'], options)).toMatchObject({ code: 2, stdout: '' })
+  expect((await runCli(['docs', 'SMTP server'], options)).stderr).toContain('Nothing in the manual fits')
 })
 
 test('the summary names the command that explains its warning', async () => {

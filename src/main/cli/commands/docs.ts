@@ -30,11 +30,9 @@ const EXCERPT_LENGTH = 110
 export async function docs(topic: string, { print = false, port }: DocsFlags, screens: URL): Promise<number> {
   const folder = join(fileURLToPath(screens), 'manual')
   const index = (): ManualIndex => readIndex(brotliDecompressSync(readFileSync(join(folder, INDEX_FILE))).toString())
-  const [section, ...others] = findSections(readSections(folder), topic.trim() || 'index', index)
-  if (section === undefined)
-    throw new AppError('bad-input', `The manual has nothing about "${topic}".`, {
-      hint: 'stampede docs lists its topics.',
-    })
+  const found = findSections(readSections(folder), topic.trim() || 'index', index)
+  const [section, ...others] = found
+  if (section === undefined || section.isFar === true) throw nothingFits(topic, found)
   const canOpen = process.stdout.isTTY && hasDesktop()
   if (print || (port === undefined && !canOpen)) {
     if (others.length > 0) process.stdout.write(`Best match: ${topicOf(section)}\n\n`)
@@ -55,6 +53,13 @@ export async function docs(topic: string, { print = false, port }: DocsFlags, sc
   await signalled
   server.close().closeAllConnections()
   return EXIT.passed
+}
+
+function nothingFits(topic: string, found: readonly Section[]): AppError {
+  const near = found.slice(0, 3).map(topicOf).join(', ')
+  return new AppError('bad-input', `Nothing in the manual fits "${topic}".`, {
+    hint: `stampede docs lists its topics.${near && ` These have some of your words: ${near}`}`,
+  })
 }
 
 /** The Markdown without pictures. Links become the topics that lead there. */

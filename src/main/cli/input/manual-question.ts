@@ -3,14 +3,21 @@ import { SYNONYMS } from './manual-synonyms.ts'
 import { neighboursOf, stemOf, termsOf, wordsOf } from './manual-words.ts'
 
 /** One way to say a part of the question. All its terms must be found. */
-export interface Wording {
+interface Wording {
   terms: string[]
   weight: number
 }
 
+/** A word, a pair of words or a known phrase. */
+export interface Part {
+  /** Its terms in the question. */
+  words: string[]
+  /** The ways in which the manual may say it. */
+  wordings: Wording[]
+}
+
 export interface Question {
-  /** Its words, pairs of words and known phrases, each with the ways in which the manual may say it. */
-  parts: Wording[][]
+  parts: Part[]
   /** The other load testers and API clients that it names. */
   tools: string[]
   /** Whether it is about running or importing their files. */
@@ -29,6 +36,10 @@ const WEAK = new Set(
   support example based handle take call send request generate create read too many simulate current common customize
   expected found define enable distributed pressure simple show display information improve instead more`),
 )
+
+export function isWeak(term: string): boolean {
+  return WEAK.has(term) || /^\d+$/.test(term)
+}
 
 /** A phrase is a list of groups. The question must have one run of stems from each. */
 const PHRASES = Object.entries(SYNONYMS).flatMap(([ours, theirs]) =>
@@ -58,7 +69,7 @@ export function readQuestion(
   return { parts: partsOf(isAboutFiles ? text : rest, subjects, spellingsOf), tools, isAboutFiles }
 }
 
-function partsOf(text: string, subjects: ReadonlySet<string>, spellingsOf: (term: string) => string[]): Wording[][] {
+function partsOf(text: string, subjects: ReadonlySet<string>, spellingsOf: (term: string) => string[]): Part[] {
   const terms = termsOf(text)
   const phrases = phrasesIn(text)
   const meaningsOf = ({ meanings }: { meanings: string[][] }, weight: number): Wording[] =>
@@ -68,16 +79,19 @@ function partsOf(text: string, subjects: ReadonlySet<string>, spellingsOf: (term
     const synonyms = phrases.filter(({ stems }) => stems.join() === term).flatMap((phrase) => meaningsOf(phrase, 0.85))
     const isPart = long.some(({ stems }) => stems.includes(term))
     // A word that no heading has may be rare in the manual only because it is no subject of it.
-    const weight = WEAK.has(term) || /^\d+$/.test(term) ? 0.4 : isPart ? 0.5 : subjects.has(term) ? 1 : 0.6
+    const weight = isWeak(term) ? 0.4 : isPart ? 0.5 : subjects.has(term) ? 1 : 0.6
     // In a sentence, an unknown word is more likely another word than a mistake.
     const spellings = terms.length > 2 || synonyms.length > 0 || isPart ? [term] : spellingsOf(term)
-    return [...spellings.map((one) => ({ terms: [one], weight })), ...synonyms]
+    return { words: [term], wordings: [...spellings.map((one) => ({ terms: [one], weight })), ...synonyms] }
   })
-  const pairs = neighboursOf(terms).map((pair) => [
-    { terms: [pair], weight: pair.split(' ').some((term) => WEAK.has(term)) ? 0.2 : 0.4 },
-  ])
+  const pairs = neighboursOf(terms).map((pair) => ({
+    words: pair.split(' '),
+    wordings: [{ terms: [pair], weight: pair.split(' ').some((term) => WEAK.has(term)) ? 0.2 : 0.4 }],
+  }))
   // Several phrases for the same thing count once.
-  const meant = new Map(long.map((phrase) => [phrase.meanings.join(), meaningsOf(phrase, 1.4)]))
+  const meant = new Map(
+    long.map((phrase) => [phrase.meanings.join(), { words: phrase.stems, wordings: meaningsOf(phrase, 1.4) }]),
+  )
   return [...words, ...pairs, ...meant.values()]
 }
 

@@ -2,7 +2,7 @@
 import { topicOf, type ManualLink } from '../../../shared/results/manual-links.ts'
 import { sum } from '../../../shared/sum.ts'
 import { wholeIndex, type ManualIndex, type ManualTerms, type PartOfIndex } from './manual-index.ts'
-import { readQuestion, type Question, type Wording } from './manual-question.ts'
+import { isWeak, readQuestion, type Part, type Question } from './manual-question.ts'
 import { neighboursOf, stemOf, termsOf, wordsOf } from './manual-words.ts'
 
 /** A page of the manual, whose anchor is empty, or a part of one. */
@@ -18,6 +18,8 @@ export interface Match<S extends Searched> {
   passage: string
   /** The words of the section that were found. */
   words: string[]
+  /** How much of the question it has, from 0 to 1. */
+  cover: number
 }
 
 /** Pages and sections about the files of other tools. */
@@ -92,12 +94,13 @@ export function searchOf<S extends Searched>(
     const question = readQuestion(text, subjects, (term) => (counts.has(term) ? [term] : nearTerms(bySection, term)))
     const asked = askedIn(question)
     const best = new Map<number, { score: number; text: string }>()
-    for (const [id, score] of scoresOf(byPassage, question.parts)) {
+    for (const [id, { score }] of scoresOf(byPassage, question.parts)) {
       const { owner, text: passage } = passages[id]!
       if (score > (best.get(owner)?.score ?? 0)) best.set(owner, { score, text: passage })
     }
+    const coverOf = coverIn(question, rarityOf)
     return [...scoresOf(bySection, question.parts)]
-      .map(([id, whole]) => {
+      .map(([id, { score: whole, parts }]) => {
         const section = sections[id]!
         const { score = 0, text: passage = '' } = best.get(id) ?? {}
         // The table of a nested field, such as monitors.auth, answers few of those who use its words.
@@ -111,12 +114,13 @@ export function searchOf<S extends Searched>(
           weightOf(section.page) * ofNesting * ofSubject * ofPlace * weightOfFormat(section, question, asked)
         const isHeading = weightOf(section.page) > 0.5 && wordsOf(section.title).join() === wordsOf(text).join()
         const ofHeading = isHeading ? 10 : 1 + 0.6 * shareOf(section.title, asked) + 0.15 * ofPage
-        return { section, passage, score: (whole + 0.5 * score) * ofHeading * weight }
+        return { section, passage, parts, score: (whole + 0.5 * score) * ofHeading * weight }
       })
       .sort((a, b) => b.score - a.score)
-      .map(({ section, passage }) => ({
+      .map(({ section, passage, parts }) => ({
         section,
         passage,
+        cover: coverOf(parts),
         words: wordsOf(`${section.title} ${passage}`).filter((word) => asked.has(stemOf(word))),
       }))
   }
@@ -127,9 +131,16 @@ type Asked = ReadonlyMap<string, number>
 
 function askedIn({ parts }: Question): Asked {
   const asked = new Map<string, number>()
-  for (const { terms, weight } of parts.flat())
+  for (const { terms, weight } of parts.flatMap(({ wordings }) => wordings))
     for (const term of terms) asked.set(term, Math.min(1, Math.max(weight, asked.get(term) ?? 0)))
   return asked
+}
+
+/** The share of a question's words that some of its parts stand for. Rare words count most, as they are its subject. */
+function coverIn({ parts }: Question, rarityOf: (term: string) => number): (found: readonly Part[]) => number {
+  const weightOfParts = (some: readonly Part[]): number =>
+    sum([...new Set(some.flatMap(({ words }) => words))].map((term) => (isWeak(term) ? 0.3 : 1) * rarityOf(term)))
+  return (found) => weightOfParts(found) / weightOfParts(parts)
 }
 
 /** The pages on other tools' files mention every subject, but answer only those who have such a file. */
@@ -187,25 +198,26 @@ function passagesOf(markdown: string): string[] {
 
 function nearTerms(indexWith: PartOfIndex, term: string): string[] {
   const index = indexWith((other) => !other.includes(' '))
-  const near = index.search(term, { prefix: true, fuzzy: 0.2 }).flatMap(({ terms }) => terms)
+  // With one letter changed, a short word is another word: MCP is no mistake for TCP.
+  const near = index.search(term, { prefix: true, fuzzy: term.length > 4 && 0.2 }).flatMap(({ terms }) => terms)
   return [...new Set(near)].filter((other) => !other.includes(' '))
 }
 
 /** Each part counts once, with its best wording, so that many synonyms do not outweigh the other words. */
-function scoresOf(indexWith: PartOfIndex, parts: readonly Wording[][]): Map<number, number> {
+function scoresOf(indexWith: PartOfIndex, parts: readonly Part[]): Map<number, { score: number; parts: Part[] }> {
   const wanted = new Set(
     parts
-      .flat()
+      .flatMap(({ wordings }) => wordings)
       .flatMap(({ terms }) => [...terms, ...neighboursOf(terms)])
       .flatMap((term) => [term, ...term.split(' ')]),
   )
   const index = indexWith((term) => wanted.has(term))
-  const totals = new Map<number, number>()
+  const totals = new Map<number, { score: number; parts: Part[] }>()
   const found = (term: string): Map<number, number> =>
     new Map(index.search(term).map(({ id, score }) => [id as number, score]))
-  for (const wordings of parts) {
+  for (const part of parts) {
     const best = new Map<number, number>()
-    for (const { terms, weight } of wordings) {
+    for (const { terms, weight } of part.wordings) {
       const singles = terms.map(found)
       const all = [...singles, ...neighboursOf(terms).map(found)]
       for (const id of singles[0]?.keys() ?? []) {
@@ -214,7 +226,10 @@ function scoresOf(indexWith: PartOfIndex, parts: readonly Wording[][]): Map<numb
         best.set(id, Math.max(best.get(id) ?? 0, score))
       }
     }
-    for (const [id, score] of best) totals.set(id, (totals.get(id) ?? 0) + score)
+    for (const [id, score] of best) {
+      const total = totals.get(id) ?? { score: 0, parts: [] }
+      totals.set(id, { score: total.score + score, parts: [...total.parts, part] })
+    }
   }
   return totals
 }

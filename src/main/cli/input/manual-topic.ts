@@ -9,7 +9,12 @@ export interface Section extends Searched {
   text: string
   /** Of a section that was found by words: its part that fits best. */
   passage?: string
+  /** It has some words of the question, but too few to be an answer. */
+  isFar?: boolean
 }
+
+/** A section that has less of a question does not answer it. */
+const LEAST_COVER = 0.3
 
 /** The anchor that GitHub gives a heading. The built manual uses the same, so that one link works in both. */
 export function anchorOf(heading: string): string {
@@ -72,8 +77,12 @@ export function findSections(sections: readonly Section[], topic: string, index?
   )
   if (named !== undefined) return [named]
   if (/^-\S+$/.test(topic)) return withFlag(sections, topic)
-  const found = searchOf(sections, index?.())(topic).map(({ section, passage }) => ({ ...section, passage }))
-  return /^\S+[/#]\S+$/.test(topic) ? likelyPlacesFirst(found, name) : found
+  const isPath = /^\S+[/#]\S+$/.test(topic)
+  const found = searchOf(
+    sections,
+    index?.(),
+  )(topic).map(({ section, passage, cover }) => ({ ...section, passage, isFar: !isPath && cover < LEAST_COVER }))
+  return isPath ? likelyPlacesFirst(found, name) : found
 }
 
 /** A section that has moved often keeps its heading. Otherwise `imports/postman-scripts` is likely on `imports` or `postman`. */
