@@ -61,6 +61,12 @@ export const EXAMPLES: readonly Example[] = [
     title: { en: 'Code in steps: log in, sign and test', 'zh-CN': '步骤中的代码：登录、签名和测试' },
   },
   {
+    name: 'chat',
+    files: ['chat.yaml'],
+    title: { en: 'Conversations with a language model', 'zh-CN': '与语言模型的多轮对话' },
+  },
+  { name: 'mcp', files: ['mcp.yaml'], title: { en: 'Clients of an MCP server', 'zh-CN': 'MCP 服务器的客户端' } },
+  {
     name: 'chat-message',
     files: ['chat-message.yaml'],
     title: { en: 'A message to a chat after the run', 'zh-CN': '运行结束后向群聊发送消息' },

@@ -2,18 +2,26 @@ import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { ShopReply } from './shop-reply.ts'
 import { SHOP_PATH, shopReply } from './shop.ts'
+import { DemoMcp, MCP_PATH } from './mcp.ts'
+import { DemoModel, MODEL_PATH } from './model.ts'
 import { POOLED_SHOP_PATH, PooledShop } from './pooled-shop.ts'
 
 /**
- * The demo target. Except for the shop with a pool and its metrics, all paths have the same known latency. Those
- * outside of the shops also fail now and then.
+ * The demo target. Except for the shop with a pool, its metrics, the language model and the MCP server, all paths have the
+ * same known latency. Those outside of the shops also fail now and then.
  */
 export function createDemoServer(): Server {
   const bornAt = performance.now()
   const pooled = new PooledShop()
+  const services = new Map<string | undefined, DemoModel | DemoMcp>([
+    [MODEL_PATH, new DemoModel()],
+    [MCP_PATH, new DemoMcp()],
+  ])
   const server = createServer((request, response) => {
     const latencyMs = demoLatencyMs(performance.now() - bornAt, Math.random)
-    if (request.url?.startsWith(SHOP_PATH) === true)
+    const service = services.get(request.url)
+    if (service !== undefined) service.answer(request, response).catch(() => response.destroy())
+    else if (request.url?.startsWith(SHOP_PATH) === true)
       shopReply(request).then(
         (reply) => setTimeout(answerForShop, latencyMs, response, reply),
         () => response.destroy(),

@@ -22,6 +22,8 @@ export async function demoServer({ host, port }: DemoServerFlags): Promise<numbe
   GET  /shop/orders          needs the header Authorization: Bearer TOKEN
   GET  /shop/contact         a form with a CSRF token
   POST /bottleneck/checkout  handles about 100 requests per second; /metrics shows why
+  POST /v1/chat/completions  a language model that answers 8 requests at a time
+  POST /mcp                  an MCP server with the tool add
 For tasks to try, run stampede init --example. Press Ctrl-C to stop.
 `)
   await signalled
