@@ -32,6 +32,7 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
     'steps.thinkTime',
     ...['pause', 'set', 'count', 'from', 'by', 'to', 'digits', 'shared'].map((name) => `flow.${name}`),
   ],
+  'flow.md#lists-and-conversations': ['flow.append'],
   'flow.md#code-between-steps': ['flow.code', 'flow.name', 'flow.onFailure'],
   'flow.md#pass-values-between-users': ['flow.put', 'flow.take', 'flow.wait'],
   'flow.md#act-at-the-same-moment': ['flow.pauseUntil', 'flow.every'],

@@ -34,9 +34,19 @@ test.each([
   ['k6', 'scripts'],
   ['.http', 'http-files'],
   ['jmeter-code', 'jmeter/groovy-and-beanshell-scripts'],
+  ['prompt length in tokens', 'variables/prompts-of-a-given-length'],
+  ['MCP', 'examples/mcp'],
+  ['load test an LLM', 'test-a-language-model'],
   ['kubernets', 'kubernetes'],
   ['登录', 'first-test.zh-CN/2-登录'],
-])('"%s" leads to %s', (words, topic) => expect(topicOf(findSections(sections, words)[0]!)).toBe(topic))
+])('"%s" leads to %s', (words, topic) => {
+  const [best] = findSections(sections, words)
+  expect([topicOf(best), best.isFar ?? false]).toEqual([topic, false])
+})
+
+test.each(['SCP', 'test an SMTP server', 'video streaming with HLS bitrate'])('nothing fits "%s"', (words) =>
+  expect(findSections(sections, words)[0]?.isFar ?? true).toBe(true),
+)
 
 test.each([
   ['imports/postman-scripts', 'reference/postman'],

@@ -6,6 +6,8 @@ export type FlowAction =
   | { pause: string }
   /** Gives a name to a text with variables. */
   | { set: string; value: string }
+  /** Adds a text with variables to the end of a list that the user has, such as `step.messages`. */
+  | { append: string; value: string }
   | Counter
   /** Adds a text with variables to a queue of this machine, for another user. */
   | { put: string; value: string }

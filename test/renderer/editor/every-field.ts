@@ -67,6 +67,7 @@ const workload = {
     { transaction: 'visit', includePauses: true, do: ['page', { repeat: 2, nextRow: ['events'], do: ['large'] }] },
     { pauseUntil: '5s', every: '2s' },
     { rateLimit: 'api' },
+    { append: 'step.token', value: '{"id":"{{uuid}}"}' },
     { put: 'orders', value: '{{step.token}}' },
     { code: 'console.log(1)', name: 'note', onFailure: 'continue' },
     { code: { file: 'sum.js', text: 'console.log(2)' } },

@@ -179,6 +179,14 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--key-pass-env <name>', text: 'variable with the key passphrase (default: STAMPEDE_KEY_PASSPHRASE)' },
     { flags: '--key-pass-file <file>', text: 'passphrase file; - for stdin' },
   ],
+  'Language models:': [
+    {
+      flags: '--chat <model>',
+      text: "ask this model for a streamed answer, in the format of OpenAI's chat; --data adds JSON fields",
+    },
+    { flags: '--prompt <text>', text: 'with --chat: the message, which can have variables (default: {{words 250}})' },
+    { flags: '--max-tokens <n>', text: 'with --chat: the longest answer (default: 128)' },
+  ],
   'WebSocket, TCP, gRPC and streams:': [
     { flags: '--send <text>', text: 'message to send over ws:// or tcp://; without it, only connections are opened' },
     { flags: '--send-hex <digits>', text: 'message as hex, e.g. 0d0a' },

@@ -61,8 +61,11 @@ export function asJson(
   const typeOf = typeOfVariable(variable, sources)
   const text = (n: number): string => {
     const plain = value.text(n)
-    const type = typeOf(plain, n)
-    return type === VALUE_TYPES.null ? 'null' : type === VALUE_TYPES.json ? plain : JSON.stringify(plain)
+    return jsonOfType(plain, typeOf(plain, n))
   }
   return [{ text }, binary]
+}
+
+export function jsonOfType(text: string, type: ValueType): string {
+  return type === VALUE_TYPES.null ? 'null' : type === VALUE_TYPES.json ? text : JSON.stringify(text)
 }

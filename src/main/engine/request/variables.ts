@@ -4,6 +4,7 @@ import type { Variable, TemplatePart } from '../../../shared/task/expressions/te
 import { RowTable, type SharedRows } from '../../data/row-table.ts'
 import { dateValue, randomValue, seededRandom } from './random-values.ts'
 import type { VariableValue } from './random-values.ts'
+import { randomWords, sharedWords } from './random-words.ts'
 import { binary, placeInBody, type Place } from './variable-places.ts'
 import { digestValue, type SignedValues } from './signing.ts'
 import { numberInTask } from '../../../shared/task/scenarios/user-numbers.ts'
@@ -67,6 +68,8 @@ export function constantOf(
       return sources.vars[variable.name] ?? ''
     case 'env':
       return sources.env[variable.name] ?? ''
+    case 'words':
+      return variable.shared ? sharedWords(variable) : null
     // Its step is filled in by `code/step-request.ts`, in Postman's syntax.
     case 'pm':
       return `{{${variable.name}}}`
@@ -127,6 +130,11 @@ function newValueOf(variable: Variable | AddedValue, sources: ValueSources, plac
     case 'string':
     case 'digits':
       return withSeedNumber(randomValue(variable, seedAt(place, sources.seed)), sources)
+    case 'words': {
+      const constant = constantOf(variable, sources)
+      if (constant !== null) return { text: () => constant }
+      return withSeedNumber(randomWords(variable, seedAt(place, sources.seed)), sources)
+    }
     case 'date':
       return withSeedNumber(dateValue(variable, seedAt(place, sources.seed), sources.now ?? Date.now), sources)
     case 'data':

@@ -72,6 +72,7 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
   ['load.maxInFlight', 'maxInFlight', '--max-in-flight'],
   ['request.method', 'method', '--method'],
   ['request.headers', 'header', '--header'],
+  ['request.body', 'prompt', '--prompt'],
   ['request.body', 'data', '--data'],
   ['request.sendHex', 'sendHex', '--send-hex'],
   ['request.multipart', 'form', '--form'],

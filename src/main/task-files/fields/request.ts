@@ -17,6 +17,7 @@ import { assignDefined, type Fields, type RawTask } from '../sources/task-source
 import type { UploadSpec } from '../../../shared/task/task.ts'
 import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { filledUrl } from '../../../shared/task/request/filled-url.ts'
+import { applyChatFlags } from './chat.ts'
 import { readCodeFiles } from './code-files.ts'
 import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { isRowPath } from '../../../shared/task/data/uploads.ts'
@@ -43,8 +44,10 @@ export async function applyRequestFlags(
   })
   await applyProtoFlags(request, flags, problems)
   await applyBodyFlags(request, flags, problems)
-  if (['steps', 'script', 'scenarios'].every((name) => raw[name] === undefined)) raw.request = request
-  else if (raw['script'] !== undefined) refuseRequestFlags(raw, flags, problems)
+  if (['steps', 'script', 'scenarios'].every((name) => raw[name] === undefined)) {
+    raw.request = request
+    applyChatFlags(raw, request, flags, problems)
+  } else if (raw['script'] !== undefined) refuseRequestFlags(raw, flags, problems)
   else {
     const { header: _, ...others } = flags
     refuseRequestFlags(raw, others, problems)
@@ -75,6 +78,9 @@ const REQUEST_FLAGS = [
   ['send', '--send'],
   ['sendHex', '--send-hex'],
   ['stream', '--stream'],
+  ['chat', '--chat'],
+  ['prompt', '--prompt'],
+  ['maxTokens', '--max-tokens'],
   ['expect', '--expect'],
   ['message', '--message'],
   ['proto', '--proto'],

@@ -36,6 +36,10 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   send?: string
   sendHex?: string
   stream?: string
+  /** The name of a language model. */
+  chat?: string
+  prompt?: string
+  maxTokens?: string
   expect?: string
   message?: string
   proto?: string

@@ -22,6 +22,7 @@ export const treeText = {
   'tree.parallel': { en: 'In parallel', 'zh-CN': '并行' },
   'tree.pause': { en: 'Pause', 'zh-CN': '暂停' },
   'tree.set': { en: 'Set value', 'zh-CN': '设置值' },
+  'tree.append': { en: 'Add to list', 'zh-CN': '添加到列表' },
   'tree.count': { en: 'Counter', 'zh-CN': '计数器' },
   'tree.includePauses': { en: 'Measure from start to end, with pauses', 'zh-CN': '从开始到结束计时，包含停顿' },
   'tree.pauseUntil': { en: 'Pause until', 'zh-CN': '暂停到' },
@@ -49,6 +50,10 @@ export const treeText = {
   'tree.about.set': {
     en: 'Sets a value. The virtual user keeps it for its later iterations.',
     'zh-CN': '设置一个值。虚拟用户在之后的迭代中保留它。',
+  },
+  'tree.about.append': {
+    en: 'Adds a value to a list that was set or extracted before, such as the messages of a conversation.',
+    'zh-CN': '把一个值添加到之前设置或提取的列表中，例如一段对话的消息。',
   },
   'tree.about.count': {
     en: 'Gives the next number each time that it is reached.',

@@ -36,6 +36,8 @@ export const flow = {
   'loop.notList': 'forEach: {list} is not a list. To extract all matches, add "all" to its expression',
   'loop.listMissing': 'forEach: {list} has not been extracted',
   'loop.listTooLong': 'forEach: {list} has more values than the limit of {limit}',
+  'append.noList': 'The list {list} has no value here, or only on some paths through the flow.',
+  'append.setFirst': 'Before this, set {name} to [], or extract it.',
   'action.invalid': '{value} is not a valid value for {field}.',
   'count.dataInvalid': 'The counter cannot select the row of "{name}".',
   'count.chooseData': 'Name data with mode: sequential whose rows no other counter or loop selects.',

@@ -219,6 +219,8 @@ export const task = {
   'variable.lengthInvalid': '{variable} needs a length from 1 to {most}.',
   'variable.stringExample':
     'For example, write {{string 8}} for 8 letters and digits, or {{string 8 a-z}} for 8 of these characters.',
+  'variable.wordsExample':
+    'For example, write {{words 500}}, {{words 200 800}} for a random length, or {{words 500 shared}} for the same text in all requests.',
   'variable.digitsExample': 'For example, write {{digits 6}} for 6 digits.',
   'date.quotesOpen': 'The date format {format} has a quote at character {position} that is not closed.',
   'date.fieldUnknown': 'The date format {format} has an unknown field {field} at character {position}.',

@@ -33,6 +33,8 @@ export const flow: Record<keyof typeof english, string> = {
   'loop.notList': 'forEach：{list}不是列表。要提取全部匹配项，请在表达式后加上 all',
   'loop.listMissing': 'forEach：尚未提取{list}',
   'loop.listTooLong': 'forEach：{list}中的值超过了上限{limit}个',
+  'append.noList': '列表 {list} 在此处没有值，或只在流程的部分路径上有值。',
+  'append.setFirst': '请在此之前把 {name} 设置为 []，或提取它。',
   'action.invalid': '{value} 不是 {field} 的有效值。',
   'count.dataInvalid': '计数器无法选择“{name}”的行。',
   'count.chooseData': '请指定 mode: sequential 的数据，且没有其他计数器或循环选择它的行。',

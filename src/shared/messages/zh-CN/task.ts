@@ -212,6 +212,8 @@ export const task: Record<keyof typeof english, string> = {
   'variable.pickExample': '例如：{{pick red green "dark blue"}}。',
   'variable.lengthInvalid': '{variable} 需要 1 到 {most} 之间的长度。',
   'variable.stringExample': '例如：{{string 8}}，生成 8 个字母和数字；{{string 8 a-z}}，生成 8 个指定的字符。',
+  'variable.wordsExample':
+    '例如：{{words 500}}；{{words 200 800}}，长度随机；{{words 500 shared}}，所有请求使用同一段文本。',
   'variable.digitsExample': '例如：{{digits 6}}，生成 6 位数字。',
   'date.quotesOpen': '日期格式{format}第{position}个字符处的引号未闭合。',
   'date.fieldUnknown': '日期格式{format}第{position}个字符处的字段 {field} 未知。',

@@ -19,7 +19,7 @@ export type Syntax = 'text' | 'pattern' | 'jsonpath' | 'css' | 'xpath'
 export type MapTexts<T> = (expression: T, change: (text: string, syntax: Syntax) => string) => T
 
 /** These get a new value in each place, or are known only while a request is built. */
-const UNREPEATABLE = new Set(['uuid', 'int', 'pick', 'string', 'digits', 'now', 'body', 'path'])
+const UNREPEATABLE = new Set(['uuid', 'int', 'pick', 'string', 'digits', 'words', 'now', 'body', 'path'])
 
 /** Without `known`, any name is accepted. */
 export function parseExpressionText(text: string, known?: KnownNames): ExpressionText {

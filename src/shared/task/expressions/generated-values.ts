@@ -14,9 +14,19 @@ export type Generated =
   | { kind: 'digits'; length: number }
   /** Without `characters`: letters and digits. */
   | { kind: 'string'; length: number; characters?: string }
+  | Words
   | { kind: 'now'; format: 'ms' | 's' | 'iso' }
   /** A time between two offsets from now, in ms. If they differ, it is random, in whole steps of `stepMs`. */
   | { kind: 'date'; fromMs: number; toMs: number; stepMs: number; format: string }
+
+/** A prompt for a language model, with a number of words in a range. */
+export interface Words {
+  kind: 'words'
+  from: number
+  to: number
+  /** The text is always the same. */
+  shared?: true
+}
 
 /** Whether a variable always gives a number. With leading zeros it is a text. */
 export function isNumeric(variable: { kind: string; digits?: number; format?: string }): boolean {
@@ -43,6 +53,7 @@ export const GENERATED_EXAMPLES: string[] = [
   'string 8',
   'digits 6',
   'date +1d yyyy-MM-dd',
+  'words 500',
 ]
 
 /** The example of the generated variable whose name is most similar to `word`; null if none is similar. */
@@ -53,6 +64,7 @@ export function exampleOf(word: string): string | null {
 }
 
 const MAX_CHARACTERS = 10_000
+const MAX_WORDS = 200_000
 const DAY_MS = 86_400_000
 const FARTHEST_MS = 365_250 * DAY_MS
 const STEPS_MS = [DAY_MS, 3_600_000, 60_000, 1000]
@@ -89,6 +101,8 @@ export function parseGenerated([name, ...rest]: readonly string[]): ParsedGenera
     case 'string':
     case 'digits':
       return parseRandomText(name, rest)
+    case 'words':
+      return parseWords(rest)
     case 'now':
       return parseNow(rest)
     case 'date':
@@ -121,6 +135,22 @@ function parseRandomText(kind: 'string' | 'digits', rest: string[]): ParsedGener
     msg('variable.lengthInvalid', { variable: `{{${kind}}}`, most: MAX_CHARACTERS.toLocaleString('en') }),
     kind === 'string' ? msg('variable.stringExample') : msg('variable.digitsExample'),
   )
+}
+
+function parseWords(rest: string[]): ParsedGenerated {
+  const [, least, most = least, shared] = /^(\d+)(?: (\d+)| (shared))?$/.exec(rest.join(' ')) ?? []
+  const [from, to] = [Number(least), Number(most)]
+  if (!(Math.min(from, to) >= 1 && Math.max(from, to) <= MAX_WORDS))
+    return refuse(
+      msg('variable.lengthInvalid', { variable: '{{words}}', most: MAX_WORDS.toLocaleString('en') }),
+      msg('variable.wordsExample'),
+    )
+  return from <= to
+    ? accept({ kind: 'words', from, to, ...(shared !== undefined && { shared: true }) })
+    : refuse(
+        msg('variable.intReversed', { variable: `{{words ${from} ${to}}}` }),
+        msg('hint.writePlain', { text: `{{words ${to} ${from}}}` }),
+      )
 }
 
 /** Writes out ranges: `a-f0-9_` becomes `abcdef0123456789_`. */

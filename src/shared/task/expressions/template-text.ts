@@ -14,6 +14,7 @@ import { isJsonText } from './value-types.ts'
  *     {{seq}}           the number of the iteration, 1, 2, …  {{int 1 5}}    a random whole number, both ends included
  *     {{uuid}}          a random UUID                          {{now}}  {{now iso}}  {{now s}}   the time of sending
  *     {{pick red "dark blue"}}   one of these values           {{string 8}}  {{string 8 a-z}}  {{digits 6}}   random characters
+ *     {{words 500}}  {{words 200 800}}   random words, as a prompt       {{words 500 shared}}   always the same words
  *     {{date +1d yyyy-MM-dd}}    the time of sending plus a day; with two offsets a random time between them
  *     {{draw.customer}} a value of `draw`, the same in all requests of the iteration
  *     {{step.token}}    a value extracted by an earlier step of the same iteration; {{step.item.id}} a field of it

@@ -54,7 +54,7 @@ export function listsIn(block: FlowBlock): FlowPart[][] {
   return 'if' in block ? [block.do, block.else ?? []] : [block.do]
 }
 
-const ACTIONS = ['pause', 'pauseUntil', 'rateLimit', 'set', 'count', 'put', 'take', 'code']
+const ACTIONS = ['pause', 'pauseUntil', 'rateLimit', 'set', 'append', 'count', 'put', 'take', 'code']
 
 export function isAction(block: FlowBlock): block is FlowAction {
   return ACTIONS.some((kind) => kind in block)
@@ -84,7 +84,12 @@ export function loopLimit({ limit = DEFAULT_LOOP_LIMIT }: Loop): number {
 
 /** The name of the extracted list that a loop goes through. */
 export function loopListName({ forEach }: { forEach: string }): string {
-  return forEach.slice('step.'.length)
+  return listName(forEach)
+}
+
+/** @param written such as `step.ids`. */
+export function listName(written: string): string {
+  return written.slice('step.'.length)
 }
 
 /** All loops of a flow, including nested ones. */

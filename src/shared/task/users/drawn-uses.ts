@@ -19,6 +19,7 @@ const VARYING: ReadonlySet<Variable['kind']> = new Set([
   'pick',
   'string',
   'digits',
+  'words',
 ])
 
 /** The names that these steps read, also in their code and through other drawn values. */
@@ -53,7 +54,7 @@ export function drawnAtLogin(spec: TaskSpec): { shared: string[]; own: string[] 
 /** Whether a value has a random part, a time or a number of its own in each iteration. */
 export function variesByIteration({ draw = {} }: TaskSpec, name: string): boolean {
   const entry = draw[name]
-  return typeof entry === 'string' && variablesOf(entry).some(({ kind }) => VARYING.has(kind))
+  return typeof entry === 'string' && variablesOf(entry).some((one) => VARYING.has(one.kind) && !('shared' in one))
 }
 
 /** Warns if a user logs in with one value, and goes on with others. */

@@ -24,7 +24,7 @@ import { heartbeatTexts, SENT } from '../heartbeat.ts'
 import { socketIoTexts } from '../socket-io.ts'
 import { certificateTexts } from '../data/certificate-rows.ts'
 import { rowPathsOf } from '../data/uploads.ts'
-import { blocksIn, countersIn } from '../steps/flow.ts'
+import { blocksIn, countersIn, listName } from '../steps/flow.ts'
 import { loopData } from '../steps/loop-rows.ts'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { taskAndScenarios } from '../parts.ts'
@@ -90,6 +90,7 @@ export function variablesNamed(spec: Parameters<typeof variablesUsed>[0]): Varia
         .flat()
         .map((text) => ({ text })),
       ...blocksIn(flow).flatMap((block) => ('value' in block ? [{ text: block.value }] : [])),
+      ...blocksIn(flow).flatMap((block) => ('append' in block ? [{ text: `{{${block.append}}}` }] : [])),
       ...variablePauses({ steps, flow }).map((text) => ({ text })),
     ])
     .flatMap(({ text }): Variable[] => variablesOf(text))
@@ -249,6 +250,17 @@ function actionProblems(spec: TaskSpec, known: KnownNames): Problem[] {
   const { flow = [], steps = [], data = {} } = spec
   return actionsIn(flow, steps, codeValues(spec)).flatMap(({ action, path, values }) => {
     const names = { ...known, step: [...values.always], maybe: [...values.sometimes] }
+    if ('append' in action) {
+      const list = { path: `${path}.append`, text: `{{${action.append}}}` }
+      const lacking = problemsOf([list], names).map(() =>
+        problem(
+          list.path,
+          flowMsg('append.noList', { list: action.append }),
+          flowMsg('append.setFirst', { name: listName(action.append) }),
+        ),
+      )
+      return [...lacking, ...problemsOf([{ path: `${path}.value`, text: action.value, takesJson: true }], names)]
+    }
     if ('value' in action)
       return problemsOf([{ path: `${path}.value`, text: action.value, takesJson: 'put' in action }], names)
     if ('pause' in action) return problemsOf([{ path: `${path}.pause`, text: action.pause }], names)

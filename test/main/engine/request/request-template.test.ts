@@ -46,6 +46,25 @@ describe('generated values', () => {
     expect(bodyOf(text, 7, 2)).not.toBe(bodyOf(text, 7))
   })
 
+  it('include prompts of a given length, whose first words differ', () => {
+    const prompts = Array.from({ length: 250 }, (_, i) => bodyOf('{{words 500}}', i + 1).split(' '))
+    expect(new Set(prompts.map(({ length }) => length))).toEqual(new Set([500]))
+    expect(new Set(prompts.map(([first]) => first)).size).toBe(250)
+    const lengths = Array.from({ length: 100 }, (_, i) => bodyOf('{{words 2 4}}', i + 1).split(' ').length)
+    expect(new Set(lengths)).toEqual(new Set([2, 3, 4]))
+  })
+
+  it('include a shared beginning, which is the same in other iterations and runs', () => {
+    const [one, later, ofOtherRun] = [
+      [1, 1],
+      [2, 1],
+      [1, 2],
+    ].map(([n, seed]) => bodyOf('{{words 40 shared}}|{{words 5}}', n, seed).split('|'))
+    expect(one[0].split(' ')).toHaveLength(40)
+    expect([later[0], ofOtherRun[0]]).toEqual([one[0], one[0]])
+    expect(new Set([one[1], later[1], ofOtherRun[1]]).size).toBe(3)
+  })
+
   it('are evenly distributed', () => {
     const source = sourceOf({ method: 'POST', body: '{{pick x y "z z"}}{{string 62}}' })
     const counts = new Map<string, number>()

@@ -10,11 +10,11 @@ import {
 import { typeNameOf, VALUE_TYPES, type ValueType } from '../../../../shared/task/expressions/value-types.ts'
 import type { Counter, FlowAction, Take } from '../../../../shared/task/flow-action.ts'
 import type { FlowPart } from '../../../../shared/task/task.ts'
-import { sumOfFlow } from '../../../../shared/task/steps/flow.ts'
+import { listName, sumOfFlow } from '../../../../shared/task/steps/flow.ts'
 import { MAX_THINK_MS, parseThinkTime } from '../../../../shared/task/steps/steps.ts'
 import { numberInTurn, turnOf, type VariableValue } from '../../request/random-values.ts'
 import { placeInBody, utf8Of } from '../../request/variable-places.ts'
-import { asJson, typeOfTemplate } from '../../request/variable-types.ts'
+import { asJson, jsonOfType, typeOfTemplate } from '../../request/variable-types.ts'
 import { nameAmongValues, variableValue, type ValueSources } from '../../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
 import type { Assignment, Instruction, Pause, WaitInstruction } from './flow-instructions.ts'
@@ -55,11 +55,34 @@ export function compileAction(
       for: { do: 'put', queue: action.put, value, type: typeOfTemplate(action.value, context.values) },
     }
   }
+  if ('append' in action) return compileAppend(action, seed, context)
   const name = 'set' in action ? action.set : action.count
   const [place, typeAt] = [context.placeOf(name), context.placeOf(typeNameOf(name))]
   const value = 'set' in action ? compileValue(action.value, seed, context) : compileCounter(action, context)
   const type = 'set' in action ? typeOfTemplate(action.value, context.values) : () => typeOfCounter(action)
   return { do: 'assign', place, typeAt, type, value, data: 'count' in action ? action.rowOf : undefined }
+}
+
+/** A list that is never emptied would otherwise fill the memory. */
+const MAX_LIST_CHARACTERS = 4_000_000
+
+/** If the list or the item is missing, or the list is none or gets too long, the result is missing. */
+function compileAppend(action: { append: string; value: string }, seed: number, names: ValueNames): Instruction {
+  const name = listName(action.append)
+  const [place, typeAt] = [names.placeOf(name), names.placeOf(typeNameOf(name))]
+  const [textOf, typeOf] = [
+    compileValue(action.value, seed, names, escapedAsInBody),
+    typeOfTemplate(action.value, names.values),
+  ]
+  const value: Assignment = (iteration, before) => {
+    const list = iteration.values.get(place)?.trim() ?? ''
+    const text = textOf(iteration, before)
+    if (text === null || !list.startsWith('[') || !list.endsWith(']')) return null
+    const item = jsonOfType(text, typeOf(text, iteration.n))
+    if (list.length + item.length > MAX_LIST_CHARACTERS) return null
+    return /^\[\s*\]$/.test(list) ? `[${item}]` : `${list.slice(0, -1)},${item}]`
+  }
+  return { do: 'assign', place, typeAt, type: () => VALUE_TYPES.json, value, data: undefined }
 }
 
 /** With leading zeros, it is a text. */

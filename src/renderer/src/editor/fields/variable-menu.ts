@@ -40,6 +40,8 @@ const GENERATED = [
   'string 8',
   'digits 6',
   'date +1d yyyy-MM-dd',
+  'words 500',
+  'words 500 shared',
 ]
 
 const POSTMAN_GENERATED = ['$guid', '$timestamp', '$isoTimestamp', '$randomInt']

@@ -44,9 +44,9 @@ export function usesIn(
   const uses: Use[] = []
   function visit(holder: object, outer: string): void {
     for (const [field, value] of Object.entries(holder) as [string, unknown][]) {
-      const isForEach = field === 'value' && Reflect.get(holder, 'kind') === 'forEach'
+      const isList = field === 'value' && /^(?:forEach|append)$/.test(String(Reflect.get(holder, 'kind')))
       const isModule = outer === 'modules' && typeof value === 'string'
-      const key = isForEach ? 'subject' : Array.isArray(holder) || isModule ? outer : field
+      const key = isList ? 'subject' : Array.isArray(holder) || isModule ? outer : field
       if (WITHOUT_USES.has(key)) continue
       if (isRecord(value) || Array.isArray(value)) visit(value, key)
       if (typeof value !== 'string') continue

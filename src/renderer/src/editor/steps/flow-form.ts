@@ -11,7 +11,7 @@ import { deepCopy } from '../fields/deep-copy.ts'
 export const SECTIONS = ['setup', 'user', 'refresh', 'iterations', 'leave', 'teardown'] as const
 export const BLOCKS = ['transaction', 'repeat', 'if', 'until', 'while', 'forEach', 'choose', 'parallel'] as const
 /** Blocks without children. */
-export const ACTIONS = ['pause', 'pauseUntil', 'rateLimit', 'set', 'count', 'put', 'take', 'code'] as const
+export const ACTIONS = ['pause', 'pauseUntil', 'rateLimit', 'set', 'append', 'count', 'put', 'take', 'code'] as const
 export type Section = (typeof SECTIONS)[number]
 export type BlockKind = (typeof BLOCKS | typeof ACTIONS)[number]
 /** `else` is the last child of its `if`. The children of `choose` are of the kind `choice`. */
@@ -181,7 +181,7 @@ function blockInput(node: FlowNode, listOf: (node: FlowNode) => unknown[]): obje
   const { shared, ...settings } = node.settings ?? {}
   if (kind === 'code') return { code: node.code ?? '', ...filled({ name: value, ...settings }) }
   if (kind === 'rateLimit') return { rateLimit: limitNames(value) }
-  if (kind === 'set' || kind === 'put') return { [kind]: value, value: settings['value'] ?? '' }
+  if (kind === 'set' || kind === 'append' || kind === 'put') return { [kind]: value, value: settings['value'] ?? '' }
   if (isActionKind(kind)) return { [kind]: value, ...filled(settings), ...(shared === 'true' && { shared: true }) }
   if (kind === 'parallel' || kind === 'choose') return { [kind]: listOf(node) }
   if (kind === 'choice') return { ...filled({ weight: value }), do: listOf(node) }

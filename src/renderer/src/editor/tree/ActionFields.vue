@@ -14,6 +14,7 @@ const KINDS = {
   pauseUntil: ['tree.moment', ['every']],
   rateLimit: ['steps.name', []],
   set: ['steps.name', ['value']],
+  append: ['tree.list', ['value']],
   count: ['steps.name', ['from', 'by', 'to', 'digits', 'rowOf']],
   put: ['tree.queue', ['value']],
   take: ['tree.queue', ['as', 'wait']],
@@ -22,6 +23,7 @@ const KINDS = {
 const PLACEHOLDERS: Record<string, string> = {
   pause: '1s-3s',
   pauseUntil: '30s',
+  append: 'step.messages',
   from: '1',
   by: '1',
   wait: DEFAULT_WAIT,

@@ -82,6 +82,7 @@ const FIRST_VALUES = {
   pauseUntil: '30s',
   rateLimit: '',
   set: 'value',
+  append: '',
   count: 'number',
   put: 'items',
   take: 'items',
@@ -100,6 +101,7 @@ export function wrap(range: NodeRange, kind: BlockKind): FlowNode[] {
   if (kind === 'transaction') block.value = freeName('transaction 1', namesIn(form))
   if (isActionKind(kind)) block.value = FIRST_VALUES[kind]
   if (kind === 'put') block.settings = { value: subject && `{{${subject}}}` }
+  if (kind === 'append') block.value = subject
   if (kind === 'take') block.settings = { as: 'item' }
   if (kind === 'repeat') block.value = '2'
   if (kind === 'forEach') Object.assign(block, { value: subject, as: 'item' })

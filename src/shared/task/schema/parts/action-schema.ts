@@ -3,6 +3,7 @@ import { msg as flowMsg } from '../../../messages/en/flow.ts'
 import { msg } from '../../../messages/en/task.ts'
 import { show } from '../../../suggest.ts'
 import type { Counter, FlowAction } from '../../flow-action.ts'
+import { listName } from '../../steps/flow.ts'
 import { MAX_THINK_MS } from '../../steps/steps.ts'
 import { isVariableName } from './names-schema.ts'
 import { LIMIT_NAMES_META, readLimitNames } from './rate-limit-schema.ts'
@@ -18,6 +19,7 @@ const MAX_NAME_CHARACTERS = 100
 const DAY_MS = 86_400_000
 const EXAMPLES = {
   set: "{ set: id, value: '{{uuid}}' }",
+  append: "{ append: step.ids, value: '{{step.id}}' }",
   count: '{ count: page, from: 1, by: 1, to: 20 }',
   put: "{ put: orders, value: '{{step.id}}' }",
   take: '{ take: orders, as: id, wait: 10s }',
@@ -40,6 +42,7 @@ export const ACTION_FIELDS: Record<'pause' | 'rateLimit' | keyof typeof EXAMPLES
   },
   rateLimit: { rateLimit: LIMIT_NAMES_META },
   set: { set: NAME, value: VALUE },
+  append: { append: { type: 'string', description: 'The list, for example step.messages.' }, value: VALUE },
   code: {
     code: { description: "JavaScript, with Postman's API pm.", ...CODE_SCHEMA },
     name: {
@@ -114,7 +117,7 @@ export function readAction(
       ...(block['every'] !== undefined && { every: duration('every', 1, DAY_MS) }),
     }
   const name = typeof block[kind] === 'string' ? block[kind].trim() : ''
-  check(kind, isVariableName(name))
+  check(kind, kind === 'append' ? name.startsWith('step.') && isVariableName(listName(name)) : isVariableName(name))
   if (kind === 'count') return readCounter(name, block, check)
   if (kind === 'take') {
     const as = typeof block['as'] === 'string' ? block['as'].trim() : ''
@@ -124,7 +127,8 @@ export function readAction(
   const { value } = block
   const isText = typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
   check('value', isText)
-  return { ...(kind === 'put' ? { put: name } : { set: name }), value: isText ? String(value) : '' }
+  const target = kind === 'put' ? { put: name } : kind === 'append' ? { append: name } : { set: name }
+  return { ...target, value: isText ? String(value) : '' }
 }
 
 function readCodeSettings(

@@ -34,6 +34,7 @@ const BLOCKS = {
   forEach: ['forEach', 'as', 'limit', 'nextRow', 'do'],
   pause: Object.keys(ACTION_FIELDS.pause),
   set: Object.keys(ACTION_FIELDS.set),
+  append: Object.keys(ACTION_FIELDS.append),
   count: Object.keys(ACTION_FIELDS.count),
   put: Object.keys(ACTION_FIELDS.put),
   take: Object.keys(ACTION_FIELDS.take),
@@ -79,6 +80,7 @@ const ACTIONS: Parameters<typeof objectSchema>[] = [
   ['Waits until a time of the run, so that all users act at once.', ['pauseUntil'], ACTION_FIELDS.pauseUntil],
   ['Waits for a turn at a rate limit, without a request.', ['rateLimit'], ACTION_FIELDS.rateLimit],
   ['Sets a value of the virtual user.', ['set', 'value'], ACTION_FIELDS.set],
+  ['Adds a value to a list, such as the messages of a conversation.', ['append', 'value'], ACTION_FIELDS.append],
   ['Sets a value to its next number.', ['count'], ACTION_FIELDS.count],
   ['Puts a value into a queue, for another user.', ['put', 'value'], ACTION_FIELDS.put],
   ['Takes the oldest value of a queue.', ['take', 'as'], ACTION_FIELDS.take],
@@ -169,6 +171,7 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
       }
     case 'pause':
     case 'set':
+    case 'append':
     case 'count':
     case 'put':
     case 'take':

@@ -53,6 +53,36 @@ it('draws a value each time that it is set, and keeps it for the user', async ()
   expect(new Set(await sentBy(twice({ if: 'step.n not exists', do: [set] }))).size).toBe(2)
 })
 
+const list = (value: string) => ({ set: 'n', value })
+const append = (value: string) => ({ append: 'step.n', value })
+
+it.each([
+  [[list('[ ]'), append('a "b"'), append('{{int 7 7}}'), append('[true]')], '["a \\"b\\"",7,[true]]'],
+  [
+    [list('[1]'), { set: 'text', value: '"ä\n' }, append('{"a":"{{text}}","b":{{json text}}}')],
+    '[1,{"a":"\\"ä\\n","b":"\\"ä\\n"}]',
+  ],
+])('appends to a list: %j', async (flow, expected) => {
+  expect(new Set((await sentBy([...flow, 'send'])).map(decodeURIComponent))).toEqual(new Set([expected]))
+})
+
+it('keeps a list that is set only once, and draws new words for each item', async () => {
+  const sent = await sentBy([{ if: 'step.n not exists', do: [list('[]')] }, ...twice(append('{{words 5}}'))])
+  const lists: string[][] = sent.map((one) => JSON.parse(decodeURIComponent(one)))
+  expect(lists.map(({ length }) => length).sort((a, b) => a - b)).toEqual([1, 1, 2, 2, 3, 3, 4, 4])
+  expect(new Set(lists.flat()).size).toBe(8)
+})
+
+it.each([
+  ['is none', [list('text'), append('a')]],
+  ['gets too long', [list('[]'), { repeat: 5, do: [append('{{words 200000 shared}}')] }]],
+])('sends nothing with a list that %s', async (_, flow) => {
+  expect(await tryOnce(requireTaskSpec(taskOf([...flow, 'send'])))).toMatchObject({
+    ok: false,
+    steps: [{ error: { message: 'not sent: step.n has no value' } }],
+  })
+})
+
 it('begins anew in each iteration at a rate', async () => {
   expect(await sentBy([{ count: 'n' }, 'send'], { load: { rate: 50, requests: 4 } })).toEqual(['1', '1', '1', '1'])
 })
@@ -68,6 +98,7 @@ it.each([
   [{ set: 'a b', value: '' }, 'set'],
   [{ set: 'n' }, 'value'],
   [{ set: 'n', value: '{{step.n}}' }, 'value'],
+  [{ append: 'n', value: 'a' }, 'append'],
   [{ count: 'n', by: 0 }, 'by'],
   [{ count: 'n', from: 5, to: 1 }, 'to'],
   [{ count: 'n', rowOf: 'other' }, 'rowOf'],
