@@ -9,6 +9,7 @@ export const answerText = {
   'answers.speed': { en: 'Speed of an answer', 'zh-CN': '单个回答的速度' },
   'answers.tokenRate': { en: 'Output of the server', 'zh-CN': '服务器总输出' },
   'answers.promptRate': { en: 'Input of the server', 'zh-CN': '服务器总输入' },
+  'answers.withStat': { en: '{name}, {stat}', 'zh-CN': '{name} {stat}' },
   'answers.unit': { en: 'tokens/s', 'zh-CN': 'token/s' },
   'answers.ofPrompts': { en: 'prompts {rate}', 'zh-CN': '提示词 {rate}' },
   'answers.median': { en: 'median {value}', 'zh-CN': '中位数 {value}' },

@@ -39,20 +39,22 @@ export function answerFigures({ shown: { answers }, totals }: RunFacts, words: O
   const { firstTextP50, firstTextP95, tokenGapP50, speedP50, tokenRate, promptTokenRate } = answers
   const { goodput, shownPer } = totals
   const tokens = (value: number | null): string => `${rateNumber(value)} ${words('answers.unit')}`
+  const named = (name: 'firstText' | 'tokenGap' | 'speed', stat: string): string =>
+    words('answers.withStat', { name: words(`answers.${name}`), stat })
   const gap = latency(tokenGapP50)
   // Results of earlier releases have a speed, but lack what they have not measured.
   const figures: (KeyFigure | false)[] = [
     {
       key: 'firstText',
-      label: `${words('answers.firstText')}, p95`,
+      label: named('firstText', 'p95'),
       value: latency(firstTextP95),
       note: words('answers.median', { value: latency(firstTextP50) }),
     },
     tokenRate === null && speedP50 === null
-      ? { key: 'speed', label: `${words('answers.tokenGap')}, p50`, value: gap, note: words('answers.noUsage') }
+      ? { key: 'speed', label: named('tokenGap', 'p50'), value: gap, note: words('answers.noUsage') }
       : {
           key: 'speed',
-          label: `${words('answers.speed')}, p50`,
+          label: named('speed', 'p50'),
           value: tokens(speedP50),
           note: tokenGapP50 === null ? '' : words('answers.gapNote', { gap }),
         },

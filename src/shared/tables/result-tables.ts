@@ -25,7 +25,7 @@ import { serverTimingTable, slowestTable } from './tracing-tables.ts'
 
 /** The tables of a result. Every output has a place for each topic, so a table that is listed here appears in all. */
 export const TABLES = {
-  requests: [goodputTable, rareCountTable, redirectTable, queueTable],
+  requests: [rareCountTable, redirectTable, goodputTable, queueTable],
   statuses: [statusTable, scenarioStatusTable],
   checks: [checkTable],
   errors: [errorTable],
