@@ -1,8 +1,6 @@
-import type { RequestSpec } from './task.ts'
-
 /** The fields that can hold a message: as text, or as bytes. */
 export const SENT = ['send', 'sendBase64', 'sendHex'] as const
-export type SentSpec = Pick<RequestSpec, (typeof SENT)[number]>
+export type SentSpec = Partial<Record<(typeof SENT)[number], string>>
 
 /** What keeps a WebSocket alive, whatever its user does. Without a message, `every` sends a ping frame. */
 export interface HeartbeatSpec extends SentSpec {

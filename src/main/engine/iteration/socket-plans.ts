@@ -12,6 +12,7 @@ import type { StepsWorkload } from '../../../shared/task/workload.ts'
 import type { CompiledMessage } from '../transport/common/compiled-request.ts'
 import { NOTHING } from '../transport/common/message-socket.ts'
 import { isFound, soughtIn, type Expected, type Sought } from '../transport/common/sought.ts'
+import type { BeatingRequest } from '../transport/websocket/heartbeat.ts'
 import type { Listener } from '../transport/websocket/inbox.ts'
 import { eventPacket, type Incoming, type SocketRequest } from '../transport/websocket/socket-io-session.ts'
 import type { Exchange, SocketTraits } from '../transport/websocket/user-socket.ts'
@@ -29,7 +30,7 @@ export interface SocketPlan extends SocketUse {
   kind: SocketKind
   message: CompiledMessage
   socketIo: SocketRequest['socketIo']
-  heartbeat: SocketRequest['heartbeat']
+  heartbeat: BeatingRequest['heartbeat']
   listener: Listener | null
   soughtFor: (n: number) => Sought
   /** The step replaces a WebSocket that is still open. */
@@ -48,7 +49,7 @@ export function socketPlans(spec: StepsWorkload, steps: readonly CompiledStep[])
     const { request, once } = specs[use.step]!
     const message = steps[use.step]!.request.message!
     const { socketIo }: SocketRequest = steps[use.joiner]!.request
-    const { heartbeat }: SocketRequest = steps[use.step]!.request
+    const { heartbeat }: BeatingRequest = steps[use.step]!.request
     const lasts = keepsUsers(spec.load) && once === 'user'
     const kind: SocketKind = plans.get(use.opener)?.kind ?? {
       lasts,
@@ -87,7 +88,8 @@ function listenerOf(
   if (!waits || (step === opener && (once === 'user' || request.hold !== undefined))) return null
   const event = request.socketio?.on
   const sought = soughtFor === undefined ? soughtIn({ expect })(0) : null
-  const wantsAll = once === undefined && request.hold === undefined
+  const isGreeting = step === opener && expect.answer === 'any' && event === undefined
+  const wantsAll = once === undefined && request.hold === undefined && !isGreeting
   return {
     mayAccept: ({ body, isPong, ackId, event: name }) =>
       isPong !== true && ackId === undefined && (event ?? name) === name && (sought === null || isFound(sought, body)),

@@ -29,6 +29,7 @@ import { markVariables, RequestTemplate } from './request-template.ts'
 import { withAwsSignature } from './signed-request.ts'
 import type { ValueSources } from './variables.ts'
 import { sentLength } from '../transport/common/upload.ts'
+import type { BeatingRequest } from '../transport/websocket/heartbeat.ts'
 import type { SocketRequest } from '../transport/websocket/socket-io-session.ts'
 import { compileWithValues } from './expression-values.ts'
 import type { Workload } from '../../../shared/task/workload.ts'
@@ -272,7 +273,7 @@ function payloadOf({ send, sendBase64, sendHex }: RequestSpec): Buffer | null {
   return send === undefined ? null : Buffer.from(send, 'utf8')
 }
 
-function withHeartbeat(request: RequestSpec, compile: (request: RequestSpec) => CompiledRequest): SocketRequest {
+function withHeartbeat(request: RequestSpec, compile: (request: RequestSpec) => CompiledRequest): BeatingRequest {
   const { heartbeat, method, url } = request
   if (heartbeat === undefined) return compile(request)
   return {

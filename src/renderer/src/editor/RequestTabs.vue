@@ -98,10 +98,14 @@ function countOf(entries: readonly unknown[]): string {
   return entries.length === 0 ? '' : String(entries.length)
 }
 
-/** A single request becomes a step with `hold`. Socket.IO has its own heartbeat. */
+/** A single request needs `hold` for it. Socket.IO has its own heartbeat. */
 const mayBeat = computed(() => {
   const { protocol, workload, request } = props.draft
-  return protocol === 'websocket' && !request.socketio.isOn && (workload.stepwise || request.heartbeat !== undefined)
+  return (
+    protocol === 'websocket' &&
+    !request.socketio.isOn &&
+    (workload.stepwise || (request.hold ?? request.heartbeat) !== undefined)
+  )
 })
 </script>
 

@@ -6,7 +6,7 @@ export const sockets = {
   'warning.extra-replies':
     '{n} more WebSocket messages matched expect than were waited for, so broadcasts may have been taken for replies, and response times may be too short. Send a unique value, and expect it in the reply.',
   'warning.extra-replies.unread':
-    'No step took {n} WebSocket messages that matched expect, so they were not checked. To take them all, repeat the step without a pause.',
+    'No step took {n} WebSocket messages that matched expect, so they were not checked. They came faster than the steps took them, or just before the end.',
   'heartbeat.noInterval': 'A heartbeat needs the time between two of them.',
   'heartbeat.noReply': 'reply needs a message to send.',
   'heartbeat.example':

@@ -4,7 +4,7 @@ export const sockets: Record<keyof typeof english, string> = {
   'warning.extra-replies':
     '符合 expect 的 WebSocket 消息比等待的多 {n} 条，广播可能被当成了回复，响应时间可能偏短。请发送唯一的值，并在 expect 中匹配它。',
   'warning.extra-replies.unread':
-    '有 {n} 条符合 expect 的 WebSocket 消息未被任何步骤取走，因此未经检查。要全部取走，请不加停顿地重复该步骤。',
+    '有 {n} 条符合 expect 的 WebSocket 消息未被任何步骤取走，因此未经检查。它们来得比步骤取得快，或在即将结束时才到达。',
   'heartbeat.noInterval': '心跳需要指定间隔时间。',
   'heartbeat.noReply': 'reply 需要一条要发送的消息。',
   'heartbeat.example': '例如：heartbeat: { every: 25s, send: ping, reply: { to: contains ping, send: pong } }。',

@@ -127,6 +127,8 @@ export const taskSchema = z
 const commonKeys: KnownKeys = {
   'load.stages': stageKeys,
   request: Object.keys(requestObject.shape),
+  'request.heartbeat': Object.keys(heartbeatObject.shape),
+  'request.heartbeat.reply': Object.keys(replyObject.shape),
   relogin: Object.keys(reloginObject.shape),
   steps: Object.keys(stepObject.shape),
   'steps.embedded': Object.keys(embeddedObject.shape),

@@ -184,6 +184,15 @@ describe('code', () => {
   })
 })
 
+it('a reply that is an error of JSON-RPC fails its step, unless a check names it', async () => {
+  const error = '{"jsonrpc":"2.0","id":1,"error":{"code":-32601,"message":"unknown method"}}'
+  const { url } = await serve((socket) => socket.on('message', () => socket.send(error)))
+  const request = { url, send: '{"jsonrpc":"2.0","id":1,"method":"a"}' }
+  const { steps } = await runCode({ steps: [{ request, checks: ['$.error.code == -32601'] }, { request }] })
+  expect(steps.map(({ failure }) => failure)).toEqual([null, 'JSON-RPC error -32601 unknown method'])
+  expect(await run({ request })).toMatchObject({ failed: 1 })
+})
+
 describe('permessage-deflate', () => {
   const offer = (text: string): object => ({ 'Sec-WebSocket-Extensions': text })
   const send = `{{seq}} ${'the same words '.repeat(3000)}`

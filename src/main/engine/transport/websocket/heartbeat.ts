@@ -1,3 +1,4 @@
+import type { CompiledRequest } from '../common/compiled-request.ts'
 import { isFound, type Sought } from '../common/sought.ts'
 import type { Incoming } from './socket-io-session.ts'
 import { PING, type Outgoing } from './websocket-frames.ts'
@@ -14,6 +15,10 @@ export interface HeartbeatPlan {
   /** How the server answers the message. */
   answer: Sought | 'echo'
   reply: { to: Sought; messageFor: MessageSource } | null
+}
+
+export interface BeatingRequest extends CompiledRequest {
+  heartbeat?: HeartbeatPlan
 }
 
 /** Its payload tells the pongs from those that steps wait for. */
@@ -48,7 +53,8 @@ export class Heartbeat {
   }
 
   /** Returns whether the message answers a heartbeat, which then counts as answered. */
-  takeAnswer({ body, isPong = false }: Pick<Incoming, 'body'> & { isPong?: boolean }): boolean {
+  takeAnswer(message: Incoming): boolean {
+    const [{ body }, isPong] = [message, message.isPong === true]
     if (this.#unanswered === 0 || isPong !== (this.#last === PING_FRAME)) return false
     const { answer } = this.plan
     const isAnswer = isPong || answer === 'echo' ? body.equals(this.#last.payload) : isFound(answer, body)

@@ -10,7 +10,7 @@ export interface Listener {
   isFixed: boolean
   /** It also takes the messages of earlier iterations. */
   takesEarlier: boolean
-  /** It belongs to the iterations and holds no connection, so the task means to check each of its messages. */
+  /** The task means to check each of its messages: it is no login, no hold, and no wait for a greeting. */
   wantsAll: boolean
 }
 

@@ -3,12 +3,10 @@ import { msg } from '../../../../shared/messages/en/sockets.ts'
 import { isRecord } from '../../../../shared/records.ts'
 import { withServerReason, type Failure } from '../common/failure.ts'
 import type { CompiledRequest } from '../common/compiled-request.ts'
-import type { HeartbeatPlan } from './heartbeat.ts'
 
 export interface SocketRequest extends CompiledRequest {
   /** Set for Socket.IO. `authFor` returns JSON text, or nothing. */
   socketIo?: { namespaceFor: (n: number) => string; authFor: (n: number) => string }
-  heartbeat?: HeartbeatPlan
 }
 
 /** A message from the server that can be a reply. */
