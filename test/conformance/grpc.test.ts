@@ -21,11 +21,12 @@ const read = await readProto(SHOP_PROTO)
 beforeAll(() => peer.listen())
 afterAll(() => peer.close())
 
-function drive(streams = false, show: GrpcCall['show'] = (bytes) => bytes): LaneDriver {
+function drive(streams = false, show: GrpcCall['show'] = (bytes) => bytes, limits = {}): LaneDriver {
   const request = { method: 'POST', descriptor: read.ok ? read.descriptor : '', message: '{"sku":"a"}' }
   return new LaneDriver(
     (compiled, options, sink) => createGrpcLane({ ...compiled, grpc: { streams, show } }, options, sink),
     { url: `grpc://127.0.0.1:${peer.port}/shop.v1.Cart/Add`, request },
+    limits,
   )
 }
 
@@ -125,5 +126,12 @@ describe('gRPC lane', () => {
     expect(outcome).toMatchObject({ result: 200, body: 'three', grpc: { messages: 3, bytes: 12 } })
     expect(driver.pieces.map(({ first }) => first)).toEqual([true, false, false])
     expect(outcome.headAt - outcome.sentAt).toBeCloseTo(driver.pieces[0]!.ms, 6)
+  })
+
+  it('counts the wait for a message that a timeout ends', async () => {
+    const driver = drive(true, undefined, { timeoutMs: 80 })
+    peer.behave(() => [])
+    expect(await driver.send()).toMatchObject({ result: 'timeout' })
+    expect(driver.stream.firstChunk.count).toBe(1)
   })
 })

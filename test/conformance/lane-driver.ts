@@ -87,6 +87,8 @@ export class LaneDriver {
   idles = 0
   /** Parts of streamed responses. */
   readonly pieces: { first: boolean; ms: number }[] = []
+  /** What else is measured of them. */
+  readonly stream = new StreamTotal()
   readonly connected: { dnsMs: number; connectMs: number; tlsMs: number }[] = []
   readonly #pending = new Map<number, (outcome: Outcome) => void>()
   readonly #timer: NodeJS.Timeout
@@ -154,7 +156,7 @@ export class LaneDriver {
       redirected: () => void (this.hops += 1),
       resent: () => void (this.resent += 1),
       streamCounters: () => [
-        Object.assign(new StreamTotal(), {
+        Object.assign(this.stream, {
           recordPiece: (first: boolean, ms: number) => void this.pieces.push({ first, ms }),
         }),
       ],

@@ -162,7 +162,19 @@ describe.each(LANES)('stream over %s', (name) => {
       { timeoutMs: 80 },
     )
     expect(await driver.send()).toMatchObject({ result: 'timeout', message: 'response not complete within 80 ms' })
+    expect(driver.stream.gap.count).toBe(1)
     await expect.poll(() => server.left).toBe(1)
+  })
+
+  it('counts the wait for a response that never begins', async () => {
+    const { url } = await streaming(name, () => {})
+    const driver = new LaneDriver(
+      name,
+      { url, request: { stream: 'sse' }, transport: { protocol: name } },
+      { timeoutMs: 80 },
+    )
+    expect(await driver.send()).toMatchObject({ result: 'timeout' })
+    expect([driver.stream.firstChunk.count, driver.stream.silence.count]).toEqual([1, 1])
   })
 
   it('with a content-length is read as it arrives', async () => {

@@ -193,7 +193,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--stream <how>', text: 'read the response as a stream: sse or chunks' },
     {
       flags: '--expect <answer>',
-      text: 'response to wait for. ws://, tcp://: any, none, echo, pong, "contains id", "until END", "bytes 7", "matches ^OK"; streams: "events 10", "chunks 10", "contains [DONE]", "bytes 1000", end',
+      text: 'response to wait for. ws://, tcp://: any, none, echo, pong, "contains id", "until END", "bytes 7", "matches ^OK"; streams: "event done", "events 10", "chunks 10", "contains [DONE]", "bytes 1000", end',
     },
     { flags: '--message <json>', text: 'gRPC message; set metadata with --header' },
     { flags: '--proto <file>', text: '.proto file of the gRPC service; without it, server reflection is used' },

@@ -10,6 +10,9 @@ import { figuresOf } from '../../../../../src/shared/results/counting/figures/th
 import { parseThreshold } from '../../../../../src/shared/task/thresholds/threshold-parser.ts'
 import { formatThreshold, holdsUnmeasured, judge } from '../../../../../src/shared/task/thresholds/threshold.ts'
 import { StreamTotal } from '../../../../../src/shared/results/counting/totals/stream-total.ts'
+import { tryOnce } from '../../../../../src/main/engine/try/try-once.ts'
+import { requireTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
+import { runCode } from '../../../../support/code-run.ts'
 import { portOf } from '../../../../support/closing.ts'
 import { runFlow } from '../../../../support/flow-run.ts'
 import { manualExample } from '../../../../support/manual-example.ts'
@@ -158,6 +161,12 @@ test('no request is lost to a server that closes its connection after each answe
   expect(aggregate.ledger()).toMatchObject({ completed: 4, failed: 0 })
 })
 
+test('a check of an answer is refused without a stream', () => {
+  const [request, checks] = [{ url: 'http://127.0.0.1/' }, ['stream.firstText < 1s']]
+  for (const task of [{ request }, { steps: [{ name: 'a', request }] }])
+    expect(() => requireTaskSpec({ load: { users: 1, iterations: 1 }, ...task, checks })).toThrow('streamed answer')
+})
+
 describe.for(['http1', 'http2'])('over %s', (protocol) => {
   const base = { load: { connections: 1, requests: 4 }, transport: { protocol } }
 
@@ -230,6 +239,18 @@ describe.for(['http1', 'http2'])('over %s', (protocol) => {
     expect(aggregate.steps().map(({ stream }) => stream?.tokens)).toEqual([undefined, 84, 84])
     const single = await runFlow({ ...base, request, checks: [...checks, 'stream.tokens > 21'] })
     expect(single.aggregate.checks().map(({ failed }) => failed)).toEqual([0, 0, 0, 4, 0])
+  })
+
+  test('code and Try once have the figures of an answer', async () => {
+    const { url } = await serve(CHAT)
+    const task = { ...base, request: { url: `${url}/chat`, stream: 'sse' }, checks: ['stream.tokens > 30'] }
+    const steps = [{ name: 'chat', request: task.request }]
+    const tried = { ok: false, answer: { tokens: 21 }, checks: [{ ok: false, actual: '21' }, { ok: true }] }
+    expect(await tryOnce(requireTaskSpec(task))).toMatchObject(tried)
+    expect(await tryOnce(requireTaskSpec({ ...base, steps, checks: task.checks }))).toMatchObject(tried)
+    if (protocol === 'http2') return
+    const { log } = await runCode({ steps: [{ ...steps[0], after: 'console.log(pm.response.answer.tokens)' }] })
+    expect(log).toEqual([expect.stringContaining('21')])
   })
 
   test('expect waits for the value of its own iteration in an endless stream', async () => {

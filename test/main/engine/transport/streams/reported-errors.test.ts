@@ -2,10 +2,13 @@ import { describe, expect, test } from 'vitest'
 import { Checks } from '../../../../../src/main/engine/measure/checks.ts'
 import { compileRequest } from '../../../../../src/main/engine/request/compile-request.ts'
 import { StreamReader } from '../../../../../src/main/engine/transport/streams/stream-reader.ts'
+import { tryOnce } from '../../../../../src/main/engine/try/try-once.ts'
 import { english } from '../../../../../src/shared/messages/message.ts'
 import { checksOf } from '../../../../../src/shared/task/expressions/check.ts'
 import { isRpcCall } from '../../../../../src/shared/task/expressions/json-rpc.ts'
 import { requireTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
+import { serve } from '../../../../support/answering-server.ts'
+import { runFlow } from '../../../../support/flow-run.ts'
 
 const sse = (...events: unknown[]): string =>
   events.map((event) => `data: ${typeof event === 'string' ? event : JSON.stringify(event)}\n\n`).join('')
@@ -14,7 +17,7 @@ const gemini = (finishReason: string): object => ({ candidates: [{ finishReason 
 const taskOf = (request: object, checks: string[] = []) =>
   requireTaskSpec({ load: { users: 1, iterations: 1 }, request: { url: 'http://127.0.0.1/', ...request }, checks })
 
-/** The error of a stream, which must be the same if it arrives byte by byte. `early`: the request has ended before it. */
+/** The error of a stream, which must be the same if it arrives byte by byte. `early`: it has ended well before its last byte. */
 function outcomeOf(body: string, request: object = {}, checks?: string[]): string | null {
   const { stream } = compileRequest(taskOf({ stream: 'sse', ...request }, checks))
   const bytes = Buffer.from(body)
@@ -96,6 +99,16 @@ describe('JSON-RPC', () => {
     for (const text of [JSON.stringify(response), `event: message\n${sse(response)}`]) {
       expect(judged(text, checks)).toBe(failure)
       expect(outcomeOf(text, { body }, checks)).toBe(failure)
+    }
+  })
+
+  test('fails a request and a step, in a run and in Try once', async () => {
+    const request = { url: (await serve(JSON.stringify(error))).url, body }
+    const message = expect.stringContaining('JSON-RPC error -32602')
+    for (const parts of [{ request }, { steps: [{ name: 'call', request }] }]) {
+      const task = { load: { users: 1, iterations: 1 }, ...parts }
+      expect((await runFlow(task)).aggregate.errors()).toMatchObject([{ kind: 'check', message }])
+      expect(await tryOnce(requireTaskSpec(task))).toMatchObject({ ok: false, error: { message } })
     }
   })
 
