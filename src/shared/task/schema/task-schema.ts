@@ -1,6 +1,7 @@
 import { msg } from '../../messages/en/task.ts'
 import { messageOfField, type Text } from '../../messages/message.ts'
 import { z } from 'zod'
+import { answerCheckProblems } from './parts/answer-check-problems.ts'
 import { authConflicts } from './parts/auth-schema.ts'
 import { codeProblems, codeVariableProblems, idleCodeProblems } from './rules/code-problems.ts'
 import { codeKeys } from './parts/code-schema.ts'
@@ -249,6 +250,7 @@ function inconsistencies(
       ...typedLiteralProblems(asObject(written), specs[i]!),
       ...unreplacedProblems(specs[i]!, spec),
       ...protocolsOf(specs[i]!, written),
+      ...answerCheckProblems(specs[i]!),
     ]),
     ...userRowProblems(spec, specs),
     ...idleCodeProblems(spec),

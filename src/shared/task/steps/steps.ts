@@ -72,10 +72,8 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
  */
 export function stepTasks(spec: Workload): Workload[] {
   const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec
-  const hasStream = steps?.some(({ request }) => request.stream !== undefined) === true
-  // Without any stream, a check of answers stays with all steps, which refuse it.
   const fits = (step: StepSpec, check: string): boolean =>
-    isGrpcCheck(check) ? callsGrpc(step) : !isAnswerCheck(check) || step.request.stream !== undefined || !hasStream
+    isGrpcCheck(check) ? callsGrpc(step) : !isAnswerCheck(check) || step.request.stream !== undefined
   return steps === undefined
     ? [spec]
     : steps.map((step, i) => ({

@@ -17,6 +17,8 @@ test('keeps checks unchanged in their fields', () => {
     '$.etag not exists',
     'size < 10kb',
     'duration < 500ms',
+    'stream.firstText < 1s',
+    'stream.tokensPerSecond > 20.5',
     'body == "+PONG\\r\\n"',
   ]) {
     expect(checkText(checkRow(text)).replaceAll(', ', ',')).toBe(text)

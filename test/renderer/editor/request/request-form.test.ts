@@ -61,6 +61,7 @@ test('converts an expectation to form fields and back unchanged, and offers only
     'bytes 7',
     'matches "^\\\\d+$"',
     'events 10',
+    'event "done"',
     'chunks 3',
     'end',
     '',

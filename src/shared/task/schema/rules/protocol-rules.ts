@@ -60,10 +60,8 @@ function requestProblems(
       : checksOn(spec, 'grpc-status').map((index) =>
           problem(`checks[${index}]`, msg('protocol.grpcStatusOnly'), msg('protocol.checkStatus')),
         )
-  const answerChecks = spec.request.stream === undefined ? checksOn(spec, 'stream') : []
   return [
     ...grpcChecks,
-    ...answerChecks.map((index) => problem(`checks[${index}]`, msg('stream.checkOnly'), msg('stream.checkMove'))),
     ...(protocol === 'http'
       ? httpProblems(spec, has)
       : protocol === 'grpc'
