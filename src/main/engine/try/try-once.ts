@@ -26,7 +26,7 @@ import type { ExecutedOnce } from './once-messages.ts'
 import type { CodeOfLifecycle } from './tried-code.ts'
 import { describeSent, withReports } from './sent-request.ts'
 import { shownValues, valuesOfRows } from './shown-values.ts'
-import { added, judgeChecks, shownGrpcStatus, shownResponseBody, PAGE_BYTES } from './try-report.ts'
+import { added, judgeChecks, shownOutcome, shownResponseBody, PAGE_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/lane-parts.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
 import { turnsOfLifecycle } from '../schedule/request-turns.ts'
@@ -194,16 +194,14 @@ async function attempt(
       },
     ),
     new ContentDecoder(options.maxBodyBytes),
-    checks,
-    request.stream !== undefined,
+    { checks, isStream: request.stream !== undefined },
   )
   const judged = exchange === null ? [] : judgeChecks(checksOf(spec), exchange, checks.filled(FIRST))
   return {
     lane: choice,
     ok: error === null && judged.every((check) => check.ok),
     status: exchange === null || exchange.status === 0 ? null : exchange.status,
-    ...shownGrpcStatus(exchange),
-    ...(exchange?.answer && { answer: exchange.answer }),
+    ...shownOutcome(exchange),
     head: exchange?.head?.toString('latin1') ?? '',
     ...shownResponseBody(exchange),
     ...shownValues(valuesOfRows(values.data, FIRST), exchange),

@@ -62,8 +62,12 @@ export function added(sum: number | null, ms: number): number | null {
   return Number.isNaN(ms) ? sum : (sum ?? 0) + ms
 }
 
-/** Without the text of the server, which is in the head and can contain secrets. */
-export function shownGrpcStatus(exchange: Exchange | null): Pick<TryResult, 'grpcStatus'> {
+/**
+ * The figures of a model's answer, or the status of a gRPC call. That is without the text of the server, which is in the
+ * head and can contain secrets.
+ */
+export function shownOutcome(exchange: Exchange | null): Pick<TryResult, 'grpcStatus' | 'answer'> {
+  if (exchange?.answer != null) return { answer: exchange.answer }
   return exchange?.grpc == null ? {} : { grpcStatus: grpcStatusText(exchange.grpc.code) }
 }
 

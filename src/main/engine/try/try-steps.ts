@@ -19,7 +19,7 @@ import { hasStepCode } from '../../../shared/task/code.ts'
 import type { ExecutedOnce } from './once-messages.ts'
 import { describeSent } from './sent-request.ts'
 import { shownValues } from './shown-values.ts'
-import { PAGE_BYTES, judgeChecks, shownGrpcStatus, shownResponseBody, lastResponse } from './try-report.ts'
+import { PAGE_BYTES, judgeChecks, shownOutcome, shownResponseBody, lastResponse } from './try-report.ts'
 import { StepWatcher, type End, type Seen } from './step-watcher.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { withLists } from '../../../shared/task/steps/enabled-steps.ts'
@@ -200,11 +200,10 @@ function stepResultOf(spec: StepsWorkload, seen: Seen, sent: TryStep['sent']): T
     url,
     ok: failure === null,
     status: exchange?.status ?? null,
-    ...shownGrpcStatus(exchange),
+    ...shownOutcome(exchange),
     head: exchange?.head?.toString('latin1') ?? '',
     ...shownResponseBody(exchange),
     ...shownValues(values, exchange),
-    ...(exchange?.answer && { answer: exchange.answer }),
     timings,
     checks,
     extracted: valuesOf(spec, [...(ofCode?.variables ?? []), ...Object.entries(extracted)]),

@@ -27,7 +27,7 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
   }
   const take = (n: number): LoggedRequest | undefined => {
     const request = inFlight.get(n)
-    inFlight.delete(n)
+    if (inFlight.delete(n)) request!.answer = sink.detailsOf?.(n)?.answer ?? null
     return request
   }
   return decorated(sink, {
@@ -50,7 +50,6 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
     done(dueAt, sentAt, headAt, now, status, bytes, head, body, n, ...more) {
       const request = take(n)
       log.refusal = null
-      if (request !== undefined) request.answer = sink.detailsOf?.(n)?.answer ?? null
       sink.done(dueAt, sentAt, headAt, now, status, bytes, head, body, n, ...more)
       if (request === undefined) return
       request.headAt = headAt
@@ -66,12 +65,11 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
     failed(dueAt, sentAt, now, kind, message, bytes, n) {
       const request = take(n) ?? begin(dueAt, sentAt, n)
       request.bytesReceived = bytes
-      if (sentAt > 0) request.answer = sink.detailsOf?.(n)?.answer ?? null
       log.ended(request, now, { kind, message })
       sink.failed(dueAt, sentAt, now, kind, message, bytes, n)
     },
     cancelled(dueAt, sentAt, n) {
-      if (inFlight.has(n)) log.cancelled(take(n)!)
+      if (inFlight.has(n)) log.cancelled(Object.assign(take(n)!, { answer: null }))
       sink.cancelled(dueAt, sentAt, n)
     },
   })
