@@ -123,7 +123,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     mayStillReach: mayStillReachFor(plan.allowedHosts),
     ...(findsHosts ? { mayReach: mayReachFor(spec, plan.allowedHosts) } : {}),
   }
-  if (findsHosts || loadsFiles(spec)) prepareTls(spec)
+  if (findsHosts || loadsFiles(spec) || spec.transport.userCertificate !== undefined) prepareTls(spec)
   const { lane, ...recorded } = await (hasScript(spec)
     ? laneForScript(spec, plan, options, hosted)
     : hasSteps(spec)

@@ -258,7 +258,7 @@ export const request = {
   'userCertificate.twoFiles': 'The columns of a certificate must be in one data file.',
   'userCertificate.example':
     'Use columns such as cert and key of the data users. Each holds PEM text or the path of a file.',
-  'userCertificate.script': 'The users of a script cannot have their own certificates.',
+  'userCertificate.needsSteps': 'Users cannot have their own certificates in a script or over TCP.',
   'userCertificate.conflict':
     'This does not work with userCertificate, which gives each user its own certificate and connections.',
   'userCertificate.writeThere':

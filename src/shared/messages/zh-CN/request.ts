@@ -250,7 +250,7 @@ export const request: Record<keyof typeof english, string> = {
   'userCertificate.noColumn': '此字段必须引用数据文件的列。',
   'userCertificate.twoFiles': '证书的各列必须来自同一个数据文件。',
   'userCertificate.example': '请使用数据 users 的 cert 和 key 这样的列，其中为 PEM 文本或文件路径。',
-  'userCertificate.script': '脚本的用户不能拥有各自的证书。',
+  'userCertificate.needsSteps': '在脚本中或使用 TCP 时，用户不能拥有各自的证书。',
   'userCertificate.conflict': '此设置不能与 userCertificate 同用，后者让每个用户拥有自己的证书和连接。',
   'userCertificate.writeThere': '要从每个用户的数据行获取证书，请写在 transport.userCertificate 下。',
   'tls.pastePem': '请粘贴 .pem 文件的内容，而不是路径。',

@@ -1,3 +1,4 @@
+import { protocolOf } from '../protocol.ts'
 import { isRecord } from '../../records.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import type { TaskSpec } from '../task.ts'
@@ -43,8 +44,9 @@ export function knownUrl(url: string): string | null {
 
 /** Only steps can change their server, hold a connection, or have the certificate of a user. All is as written. */
 export function needsStep(request: unknown, transports: readonly unknown[]): boolean {
-  if (isRecord(request) && transports.some((one) => isRecord(one) && one['userCertificate'] !== undefined)) return true
   const { url, hold } = isRecord(request) ? request : {}
+  const hasCertificate = transports.some((one) => isRecord(one) && one['userCertificate'] !== undefined)
+  if (hasCertificate && typeof url === 'string' && protocolOf(url.trim()) !== 'tcp') return true
   return hold !== undefined || (typeof url === 'string' && runServerOf(url.trim()) !== null)
 }
 

@@ -42,6 +42,7 @@ describe('a stream of gRPC messages', () => {
         request: call('Chat', { message: items(2, '{{step.sku}}'), messagePause: '1ms', expect: 'events 2' }),
         checks: ['$.id == 2', String.raw`$.item.sku == "a \"b\""`],
       },
+      { name: 'held', request: call('Chat', { message: items(2), expect: 'events 2', hold: '5ms' }) },
       {
         name: 'coded',
         before: 'pm.request.body.update(JSON.stringify([{}, {}]))',
@@ -50,7 +51,8 @@ describe('a stream of gRPC messages', () => {
       },
     ]
     const run = await runCode({ steps })
-    expect(run.steps.map(({ name, failure }) => failure || name)).toEqual(['all', 'until', 'coded'])
+    expect(run.steps.map(({ name, failure }) => failure || name)).toEqual(['all', 'until', 'held', 'coded'])
+    expect(run.iterations).toEqual([true])
   })
 
   it('withholds a message until its time, and forgets it with its call', async () => {

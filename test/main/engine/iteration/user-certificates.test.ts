@@ -129,6 +129,11 @@ describe('the keys of users', () => {
     await expect(withRowFiles(task([{ ...rows[0], b: 'MIGHAgEAMBMG' }]))).rejects.toThrow('Row 1 has … as its key')
   })
 
+  it('are refused over TCP, which would not send them', () => {
+    const parsed = parseTaskSpec(taskOf({ load, request: { url: 'tls://127.0.0.1:1' } }))
+    expect(parsed).toMatchObject({ problems: [{ path: 'transport.userCertificate' }] })
+  })
+
   it.each<[object, string]>([
     [{ userCertificate: { cert: ROWS[0]!.cert } }, 'transport.userCertificate.cert'],
     [{ userCertificate: { key: '{{u.key}}' } }, 'transport.userCertificate.cert'],

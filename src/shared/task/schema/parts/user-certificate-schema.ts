@@ -46,7 +46,8 @@ function readPassphrase(value: unknown, refuse: Refuse): string | undefined {
     : refuse(msg('userCertificate.noColumn'), msg('tls.writeVariable'))
 }
 
-export function userCertificateProblems({ transport, script, load }: TaskSpec): Problem[] {
+/** A single request has become a step by now, unless it uses TCP. */
+export function userCertificateProblems({ transport, steps, load }: TaskSpec): Problem[] {
   if (transport.userCertificate === undefined) return []
   const { cert, key, pfx } = transport.userCertificate
   const path = 'transport.userCertificate'
@@ -57,7 +58,7 @@ export function userCertificateProblems({ transport, script, load }: TaskSpec): 
     'load.connections': isClosed(load) ? undefined : load.connections,
   }
   return [
-    script !== undefined && problem(path, msg('userCertificate.script'), msg('hint.remove')),
+    steps === undefined && problem(path, msg('userCertificate.needsSteps'), msg('hint.remove')),
     (cert ?? pfx) === undefined &&
       problem(`${path}.cert`, msg('tls.certificateIncomplete', { missing: 'cert' }), msg('userCertificate.example')),
     pfx !== undefined &&
