@@ -122,9 +122,7 @@ export async function createIterationLane(
   if (code !== undefined) toSteps.executesCode = true
   const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
   const holds = await holdsOf({ spec, steps: compiled.steps, flights, sink, seed: 0, ...holding })
-  const sockets = lanes.includes('websocket')
-    ? await socketsOf({ spec, requests, flights, holds: holds!, toRedirects })
-    : null
+  const sockets = await socketsOf(lanes, { spec, requests, flights, holds: holds!, toRedirects })
   const creators = await Promise.all(
     lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
   )
@@ -157,8 +155,8 @@ export async function createIterationLane(
   })
 }
 
-async function socketsOf(parts: SocketLaneParts): Promise<SocketLanes> {
-  return (await import('./socket-lane.ts')).socketLanes(parts)
+async function socketsOf(lanes: readonly LaneName[], parts: SocketLaneParts): Promise<SocketLanes | null> {
+  return lanes.includes('websocket') ? (await import('./socket-lane.ts')).socketLanes(parts) : null
 }
 
 /** Few tasks hold connections, so the code for it is loaded on demand. */

@@ -38,7 +38,8 @@ export class SocketOpener implements ConnectorOwner {
 
   constructor(destination: Destination, options: OpenerOptions, connected: LaneSink['connected'] = () => {}) {
     // Not spread, because the options for redirects inherit their fields.
-    this.#connector = new Connector(this, destination, Object.create(options, { connectsPerTurn: { value: Infinity } }))
+    const unlimited = Object.create(options, { connectsPerTurn: { value: Infinity } }) as LaneOptions
+    this.#connector = new Connector(this, destination, unlimited)
     this.#destination = destination
     this.#options = options
     this.#connected = connected

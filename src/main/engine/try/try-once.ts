@@ -193,8 +193,7 @@ async function attempt(
         phases.tlsMs = added(phases.tlsMs, tlsMs)
       },
     ),
-    new ContentDecoder(options.maxBodyBytes),
-    { checks, isStream: request.stream !== undefined },
+    { ...options, checks, isStream: request.stream !== undefined },
   )
   const judged = exchange === null ? [] : judgeChecks(checksOf(spec), exchange, checks.filled(FIRST))
   return {
@@ -224,11 +223,14 @@ function optionsOf(
 }
 
 /** A body that cannot be decoded is a failure if a check needs it. */
-function reportOf(outcome: SingleOutcome, decoder: ContentDecoder, checks: Checks, isStream: boolean): Report {
+function reportOf(
+  outcome: SingleOutcome,
+  { checks, isStream, maxBodyBytes }: { checks: Checks; isStream: boolean; maxBodyBytes: number },
+): Report {
   if (!outcome.ok) return { exchange: null, error: outcome.error, firstByteMs: null, totalMs: outcome.totalMs }
   const { firstByteMs, totalMs, chunks: _chunks, ...response } = outcome.response
   const exchange = { ...response, responseTimeMs: totalMs, isStream }
-  const undecoded = decoder.decode(exchange)
+  const undecoded = new ContentDecoder(maxBodyBytes).decode(exchange)
   const [kind, message] =
     undecoded !== null && checks.readsBody ? ['protocol', undecoded] : ['check', checks.rpcErrorOf(exchange)]
   return { exchange, error: message === null ? null : { kind, ...texts({ message }) }, firstByteMs, totalMs }
