@@ -48,18 +48,18 @@ describe('stampede sweep', () => {
     const answer = events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join('')
     const target = await serve(answer, { 'content-type': 'text/event-stream' })
     const [md, json] = ['md', 'json'].map((ending) => join(folder.path, `sweep.${ending}`))
-    const flags = ['--stream', 'sse', '--rate', '20,40', '-l', 'p95<1m', '-o', md, '-o', json, ...ANY_RATE, ...BRIEF]
+    const flags = ['--stream', 'sse', '--rate', '100,150', '-l', 'p95<1m', '-o', md, '-o', json, ...ANY_RATE, ...BRIEF]
     const { stdout, code } = await runCommand(['sweep', target.url, ...flags], options)
-    expect(stdout).toMatch(/Load +20 req\/s +40 req\/s\n[^]* p95<60s +✓[^]*\nThe target bears at least 40 req\/s/)
+    expect(stdout).toMatch(/Load +100 req\/s +150 req\/s\n[^]* p95<60s +✓[^]*\nThe target bears at least 150 req\/s/)
     expect(code).toBe(0)
     const view = JSON.parse(readFileSync(json, 'utf8')) as CapacityView
     const requests = target.seen.length
     expect(view).toMatchObject({
-      levels: [20, 40],
-      holds: [20, 40].map((rate) => ({ rate, model: { promptLength: 7, answerLength: 2 } })),
+      levels: [100, 150],
+      holds: [100, 150].map((rate) => ({ rate, model: { promptLength: 7, answerLength: 2 } })),
       total: { requests, tokens: 2 * requests, promptTokens: 7 * requests },
     })
-    expect(readFileSync(md, 'utf8')).toContain('| Load | 20 req/s | 40 req/s |')
+    expect(readFileSync(md, 'utf8')).toContain('| Load | 100 req/s | 150 req/s |')
     expect((await runCommand(['report', json, '--format', 'md'], options)).stdout).toBe(readFileSync(md, 'utf8'))
     expect((await runCommand(['history'], options)).stdout).toContain('sweep, 2 levels')
   })
@@ -162,9 +162,9 @@ describe('stampede capacity', () => {
 
   test('starts scenarios at --users, and writes the result as a report and as JSON, without secrets', async () => {
     const [html, json] = [join(folder.path, 'users.html'), join(folder.path, 'users.out')]
-    const flags = ['--by', 'users', '--users', '12', '--ceiling', '12', '-o', html, '-o', `json=${json}`, '-o', 'a.md']
+    const flags = ['--by', 'users', '--users', '12', '--ceiling', '12', '-o', html, '-o', `json=${json}`, '-o', 'a.csv']
     const ended = await runCommand(['capacity', scenariosFile('100ms'), ...flags, '-Q', ...BRIEF], newOptions())
-    expect(ended).toMatchObject({ code: 0, stderr: expect.stringMatching(/^warning: --out md: No effect.*\n$/) })
+    expect(ended).toMatchObject({ code: 0, stderr: expect.stringMatching(/^warning: --out csv: No effect.*\n$/) })
     for (const text of [ended.stdout, readFileSync(html, 'utf8'), readFileSync(json, 'utf8')]) {
       expect(text).toMatch(/12 users .*2 times the planned load/)
       expect(text).not.toContain('hunter2')

@@ -118,8 +118,9 @@ export function sweepOfModel(): CapacityView {
   const expression = 'stream.firstText.p95<1s'
   const level = (rate: number, perSecond: number, firstText: number, gap: number): CapacityHold => ({
     ...hold(rate, rate, firstText < 1000 ? 'held' : 'failed', firstText + 40 * gap),
+    achievedRate: 2 * perSecond,
     throughput: perSecond,
-    goodput: { perSecond, share: 1 },
+    goodput: { perSecond, share: 0.5 },
     responses: 60 * perSecond,
     model: {
       firstTextP50: firstText / 2,

@@ -38,7 +38,7 @@ export const searchText = {
   'sweep.name': { en: 'Sweep', 'zh-CN': '逐档测试' },
   'sweep.of': { en: 'Sweep of {name}', 'zh-CN': '{name} 的逐档测试' },
   'sweep.figures': { en: 'Figures of each load', 'zh-CN': '各档数据' },
-  'sweep.against': { en: '{y} against {x}', 'zh-CN': '{y} 与 {x}' },
+  'sweep.against': { en: '{y} against {x}', 'zh-CN': '{y} 随{x}的变化' },
   'sweep.goodput': { en: 'Goodput', 'zh-CN': '有效吞吐' },
   'sweep.goodShare': { en: 'Requests that pass all checks', 'zh-CN': '通过全部检查的请求' },
   'sweep.responses': { en: 'Responses', 'zh-CN': '响应数' },

@@ -136,11 +136,15 @@ export function amountFigures(view: CapacityView, words: SearchWords): [LevelFig
   return view.holds.some((hold) => (hold.throughput ?? 0) > 0) ? [open, throughput] : [open]
 }
 
-function throughputFigure({ counted, unit, shownPer = 's' }: CapacityView, words: SearchWords): LevelFigure {
+/** A search counts successes. A sweep counts all answers, because it shows the goodput beside them. */
+function throughputFigure({ counted, levels, unit, shownPer = 's' }: CapacityView, words: SearchWords): LevelFigure {
   const seconds = PERIOD_SECONDS[shownPer]
   return {
     name: counted === undefined ? words('capacity.throughput') : words('capacity.throughputOf', { name: counted }),
-    valueAt: ({ achievedRate, throughput = achievedRate }) => throughput && throughput * seconds,
+    valueAt: ({ achievedRate, throughput = achievedRate }) => {
+      const perSecond = levels !== undefined && counted === undefined ? achievedRate : throughput
+      return perSecond && perSecond * seconds
+    },
     text: (value) => rate(value && value / seconds, counted === undefined ? unitPer(unit, shownPer) : `/${shownPer}`),
     tick: (value) => `${shortTick(value)}/${shownPer}`,
   }

@@ -16,6 +16,7 @@ test('a sweep of a language model has its tokens, goodput and thresholds for eac
   expect([heads, ...rows.map((cells) => cells.map(({ text, mark }) => `${mark?.sign ?? ''}${text}`))]).toEqual(
     expect.arrayContaining([
       ['Load', '1 user', '4 users', '8 users'],
+      ['Throughput', '1 req/s', '3 req/s', '3 req/s'],
       ['Goodput', '0.5 req/s', '1.5 req/s', '1.5 req/s'],
       ['Tokens/s of the server', '20', '60', '60'],
       ['Time to first token (TTFT) p95', '200 ms', '400 ms', '2.90 s'],
