@@ -30,7 +30,7 @@ test('a capacity search lists each rate with its run, shows the result, and save
   await page.getByTestId('url-input').fill(nginx.url)
   await page.getByTestId('url-input').press('Enter')
   await page.keyboard.press('ControlOrMeta+4')
-  await page.getByTestId('capacity-from').waitFor(TIMEOUT)
+  await expect.poll(() => page.getByTestId('capacity-from').inputValue(), TIMEOUT).not.toBe('')
   await page.getByTestId('capacity-from').fill('40')
   await page.getByTestId('capacity-ceiling').fill('20')
   await page.getByTestId('capacity-start').click()

@@ -35,7 +35,7 @@ test.each(['en', 'zh-CN'] as const)(
     expect(first).toMatch(language === 'en' ? /20 req\/s\. The queue "mail" grew/ : /队列.*mail/)
     for (const output of [
       renderSummary(RUN, language, false),
-      capacityText(RUN, language, false),
+      capacityText({ ...RUN, holds: [] }, language, false),
       markdownOf(RUN, null, language),
       bodyIn(renderReport(reportInput(RUN, { language }))).replaceAll('&quot;', '"'),
     ])
@@ -110,7 +110,11 @@ test('a comparison matches series by name, leaves out the warm-up, and does not 
 test('markup and control characters in a label stay text in every output', () => {
   const run = diagnosedRun('<img src=x>\u001b[2J\u009b\r\n# ",|[a](b)</script>')
   const [markdown, csv] = [markdownOf(run, null, 'en'), csvOf(run)]
-  const terminal = [renderSummary(run, 'en', false), capacityText(run, 'en', false), terminalView(run, run)]
+  const terminal = [
+    renderSummary(run, 'en', false),
+    capacityText({ ...run, holds: [] }, 'en', false),
+    terminalView(run, run),
+  ]
   for (const text of [...terminal, markdown, csv]) {
     expect(text).not.toMatch(/(?!\n)\p{Cc}|\n# /u)
     expect(text).toContain('/script')
