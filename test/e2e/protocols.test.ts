@@ -102,6 +102,22 @@ test('WebSocket: sends messages and waits for the expected one; the server count
   expect(new Set(messages).size).toBe(TOTAL)
 })
 
+test('WebSocket: a held connection gets a heartbeat, which Try once sends', async () => {
+  await newTask()
+  await page.getByTestId('url-input').fill(`ws://127.0.0.1:${String(portOf(chat))}/room`)
+  await page.getByRole('combobox', { name: 'Stay connected' }).click()
+  await page.getByRole('option').nth(1).click()
+  await page.getByText('Heartbeat', { exact: true }).click()
+  await field('request.heartbeat.reply.to').fill('contains "hello"')
+  await field('request.heartbeat.reply.send').fill('alive')
+  await page.getByTestId('send-input').fill('hello')
+  await choose('expect-answer', 'a message containing text')
+  await field('request.expect').fill('alive')
+  messages = []
+  await page.keyboard.press('ControlOrMeta+Shift+Enter')
+  await expect.poll(() => messages, TIMEOUT).toEqual(['hello', 'alive'])
+})
+
 test('TCP: sends PING to Redis with the selected line ending', async () => {
   const counter = new Redis(redis.port)
   const pings = async (): Promise<number> =>
