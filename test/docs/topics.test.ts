@@ -1,5 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { wholeIndex } from '../../src/main/cli/input/manual-index.ts'
+import { termsOfManual } from '../../src/main/cli/input/manual-search.ts'
 import { findSections, readSections } from '../../src/main/cli/input/manual-topic.ts'
 import { hasDesktop } from '../../src/main/cli/output/browser.ts'
 import { IMPORT_FORMATS } from '../../src/shared/task/import-record.ts'
@@ -7,6 +9,8 @@ import { linkOfImport } from '../../src/shared/contract/import-pages.ts'
 import { OUTCOME_LINKS, topicOf } from '../../src/shared/results/manual-links.ts'
 
 const sections = readSections(fileURLToPath(new URL('../../docs', import.meta.url)))
+const index = wholeIndex(termsOfManual(sections))
+const find = (topic: string) => findSections(sections, topic, () => index)
 
 test.each([
   ['steps', 'steps'],
@@ -40,12 +44,12 @@ test.each([
   ['kubernets', 'kubernetes'],
   ['登录', 'first-test.zh-CN/2-登录'],
 ])('"%s" leads to %s', (words, topic) => {
-  const [best] = findSections(sections, words)
+  const [best] = find(words)
   expect([topicOf(best), best.isFar ?? false]).toEqual([topic, false])
 })
 
 test.each(['SCP', 'test an SMTP server', 'video streaming with HLS bitrate'])('nothing fits "%s"', (words) =>
-  expect(findSections(sections, words)[0]?.isFar ?? true).toBe(true),
+  expect(find(words)[0]?.isFar ?? true).toBe(true),
 )
 
 test.each([
@@ -57,7 +61,7 @@ test.each([
   ['jmeter-code/what-is-translated', 'reference/jmeter'],
   ['steps/nope', 'reference/steps'],
 ])('the section "%s", which has moved or gone, leads to the page %s', (topic, page) =>
-  expect(findSections(sections, topic)[0]?.page).toBe(page),
+  expect(find(topic)[0]?.page).toBe(page),
 )
 
 test('each section has a topic of its own, including those that endings link to', () => {
@@ -67,7 +71,7 @@ test('each section has a topic of its own, including those that endings link to'
 })
 
 test.each(IMPORT_FORMATS)('an import of %s links to a page that begins with its command', (format) => {
-  const [page] = findSections(sections, topicOf(linkOfImport(format)))
+  const [page] = find(topicOf(linkOfImport(format)))
   expect(page).toMatchObject(linkOfImport(format))
   expect(page!.text).toMatch(/^# .*\n\n```sh\n(?:#.*\n)?stampede run /)
 })

@@ -55,7 +55,10 @@ const shop = (names: Record<string, string> = {}) => {
       'list',
       {
         if: `${users}.pin == "{{draw.${num}}}"`,
-        do: [{ forEach: `step.${items}`, as: item, nextRow: [users], do: ['show'] }],
+        do: [
+          { forEach: `step.${items}`, as: item, nextRow: [users], do: ['show'] },
+          { append: `step.${items}`, value: 'more' },
+        ],
       },
     ],
   }
