@@ -191,6 +191,10 @@ class ChangeableApp implements App {
     return this.#app.hasStarted(runId)
   }
 
+  storeNotices(): ReturnType<App['storeNotices']> {
+    return this.#app.storeNotices()
+  }
+
   get runner(): App['runner'] {
     return this.#app.runner
   }

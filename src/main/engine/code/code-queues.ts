@@ -32,7 +32,7 @@ export function codeQueues(
       const text = textOfVariable(value)
       if (text === null) throw new TypeError('pm.queues.put needs a value')
       const type = isJsonValue(value) ? VALUE_TYPES.json : VALUE_TYPES.string
-      having(queue).put(running().flight, queue as string, { text, type })
+      having(queue).put(running().flight.iteration, queue as string, { text, type })
     },
     take(queue, wait = DEFAULT_WAIT) {
       const waitMs = typeof wait === 'number' ? wait : parseDuration(String(wait))

@@ -221,7 +221,7 @@ export class UserVariables implements UserValues, ScopeOwner {
     const { enter, entered } = this.#task.sources
     const [iteration, present] = [this.#iteration, entered?.()]
     if (!iteration.user.isPrepared) this.keepRows(undecided)
-    enter?.(iteration.flight)
+    enter?.(iteration)
     try {
       return at(iteration.n)
     } finally {

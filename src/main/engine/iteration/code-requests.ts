@@ -6,23 +6,8 @@ import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { Flights } from './flights.ts'
 import type { Flight, FlightOwner } from './state/flight.ts'
 import type { IterationSink } from './state/iteration-sink.ts'
-import type { StepFailure } from './state/step-failure.ts'
+import type { CodeRequest } from './step-code.ts'
 import { keepResponseTokens } from './state/user-tokens.ts'
-
-/** By default, a request of code has the cookies of its user, and follows redirects. */
-export interface SendingHabits {
-  hasCookies?: boolean
-  follows?: boolean
-}
-
-/** Receives what becomes of a request that code has sent. */
-export interface CodeRequest extends SendingHabits {
-  /** Head and body are valid only during the call. */
-  responded(exchange: Exchange): void
-  ended(failure: StepFailure | null): void
-  /** False if its script has ended or was cancelled. */
-  isAwaited(): boolean
-}
 
 /** Sends the requests that code makes besides that of its step. They may go to any allowed host, like a redirect. */
 export class CodeRequests implements FlightOwner {

@@ -16,6 +16,7 @@ import type { CompiledSteps, StepSources } from './compile-steps.ts'
 import { IterationLane } from './iteration-lane.ts'
 import type { IterationOptions } from './lane-parts.ts'
 import type { Flight } from './state/flight.ts'
+import type { Iteration } from './state/iteration.ts'
 import type { IterationSink } from './state/iteration-sink.ts'
 import { StepRequests } from './step-requests.ts'
 import { UserCertificates } from '../request/user-certificates.ts'
@@ -75,7 +76,7 @@ export function prepareSteps(spec: StepsWorkload, sources: StepSources): Prepare
     data: withRoundRows(sources.data ?? new Map(), spec.flow, (name) => requests.roundOf(name)),
     startedAt: (flight?: Flight) => requests.startedAt(flight),
     entered: () => requests.present,
-    enter: (flight: Flight) => requests.enter(flight),
+    enter: (of: Flight | Iteration) => requests.enter(of),
     ...(repeatsSteps && { seedNumber: () => requests.seedNumber() }),
     ...((hasStepCode(spec) || spec.steps.some(({ retry }) => retry !== undefined)) && {
       uuid: (place: number) => ({ text: () => requests.generated(place, () => crypto.randomUUID()) }),

@@ -10,7 +10,6 @@ import type { IterationLaneParts } from './lane-parts.ts'
 import { Flight, type FlightOwner } from './state/flight.ts'
 import type { Iteration } from './state/iteration.ts'
 import type { VirtualUser } from './state/virtual-user.ts'
-import { streamSinkOf } from './step-responses.ts'
 import { NO_SERVER } from './targets/step-links.ts'
 import { stepTarget } from './targets/step-target.ts'
 
@@ -159,7 +158,7 @@ export class Flights {
         flight.owner.sent(flight, sentAt, bytes)
         if (flight.sentAt === 0) flight.sentAt = sentAt
       },
-      ...streamSinkOf(sink, flights),
+      streamCounters: (_, slot) => sink.streamTotals?.(flights[slot]!) ?? [],
       firstSentAt: (slot) => flights[slot]!.sentAt,
       holderFor: (slot) => holds?.holderFor(flights[slot]!),
       detailsOf: (slot) => flights[slot]!.details,

@@ -164,17 +164,17 @@ export class Holds implements HeldOwner {
    * whether it has any; `then` is called when the iteration is over.
    */
   linger(iteration: Iteration, { thinkMs, pauseMs }: Pauses, then: (now: number) => void): boolean {
-    const { user } = iteration
+    const [{ user }, flight] = [iteration, this.#parts.flights[iteration.slot]!]
     const untilAt = this.#parts.timers.now() + pauseMs
     const rest = (now: number): boolean => {
       this.#closeOf(user, ({ lasts }) => !lasts)
       if (untilAt <= now || iteration.failed || !this.#lingers(user, 'rest')) return false
-      this.#wait(iteration.flight, 'rest', untilAt - now, then)
+      this.#wait(flight, 'rest', untilAt - now, then)
       return true
     }
     if (pauseMs === 0) return false
     if (thinkMs === 0 || !this.#lingers(user, 'pause')) return rest(untilAt - pauseMs)
-    this.#wait(iteration.flight, 'pause', thinkMs, (now) => (rest(now) ? undefined : then(now)))
+    this.#wait(flight, 'pause', thinkMs, (now) => (rest(now) ? undefined : then(now)))
     return true
   }
 
@@ -300,7 +300,7 @@ export class Holds implements HeldOwner {
     iteration.lacksConnection = true
     iteration.lossStops ||= endsIteration(failure, stopsIteration)
     for (const waiting of new Set([
-      iteration.flight,
+      this.#parts.flights[iteration.slot]!,
       ...[held, ...heldBy(user)].flatMap(({ waiter }) => waiter ?? []),
     ])) {
       const wait = waiting.user === user ? this.#waits.get(waiting) : undefined
@@ -392,7 +392,7 @@ export class Holds implements HeldOwner {
 function lossOf(held: HeldConnection, iteration: Iteration | null, failure: StepFailure, now: number): Flight {
   const { user, step, sentSecrets } = held
   const loss = new Flight(-1)
-  loss.join(iteration ?? Object.assign(new Iteration(loss), { user, n: user.lastIteration, dueAt: now }))
+  loss.join(iteration ?? Object.assign(new Iteration(loss.slot), { user, n: user.lastIteration, dueAt: now }))
   loss.step = step
   loss.begin(now)
   loss.failure = failure

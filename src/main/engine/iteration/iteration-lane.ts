@@ -26,7 +26,8 @@ export class IterationLane implements Lane {
   readonly #timers: Timers
   readonly #flights: Flights
   readonly #steps: StepExecutor
-  readonly #free: Iteration[] = []
+  /** The main flights of unused iterations. */
+  readonly #free: Flight[] = []
   /** The iterations that pause, and the steps that wait for a retry. */
   readonly #thinking: ThinkQueue
   /** Null without `once: leave` steps. */
@@ -101,9 +102,11 @@ export class IterationLane implements Lane {
     if (this.#flights.isClosed || this.#active >= this.#parts.options.maxInFlight) return false
     const user = this.users.take(n)
     if (user === undefined) return false
-    const iteration = this.#newIteration()
+    const flight = this.#newIteration()
+    const { iteration } = flight
     this.#active++
     iteration.begin(user, this.users.takenFor, dueAt)
+    flight.join(iteration)
     if (this.#steps.code === null) this.#first(iteration, dueAt)
     else this.#beginCode(this.#steps.code, iteration)
     return true
@@ -154,27 +157,35 @@ export class IterationLane implements Lane {
     this.#pausing = 0
   }
 
-  #newIteration(): Iteration {
-    return this.#free.pop() ?? new Iteration(this.#flights.create(this.#steps, true))
+  /** Returns the main flight of an unused iteration. */
+  #newIteration(): Flight {
+    if (this.#free.length > 0) return this.#free.pop()!
+    const flight = this.#flights.create(this.#steps, true)
+    flight.iteration = new Iteration(flight.slot)
+    return flight
+  }
+
+  #mainOf({ slot }: Iteration): Flight {
+    return this.#parts.flights[slot]!
   }
 
   #createLeaving(steps: LeaveSteps): LeavingUsers {
     return new LeavingUsers(steps, this.users, {
       sink: this.#parts.sink,
       newIteration: () => this.#newIteration(),
-      send: ({ flight }, now) =>
+      send: (flight, now) =>
         this.#flights.isClosed ? this.#flights.cancel(flight) : this.#startNext(flight, now, now),
       release: (iteration) => {
         this.#parts.closeSockets?.(iteration.slot)
         if (this.#parts.disconnects === true) iteration.user.connections.close()
-        this.#free.push(iteration)
+        this.#free.push(this.#mainOf(iteration))
       },
     })
   }
 
   #beginCode(code: CodeOfLane, iteration: Iteration): void {
     const since = performance.now()
-    code.begin(iteration.flight, () => this.#first(iteration, iteration.dueAt + performance.now() - since))
+    code.begin(this.#mainOf(iteration), () => this.#first(iteration, iteration.dueAt + performance.now() - since))
   }
 
   #first(iteration: Iteration, dueAt: number): void {
@@ -200,8 +211,8 @@ export class IterationLane implements Lane {
 
   /** Starts what the iteration has reached. @param dueAt when that is due. */
   #start(iteration: Iteration, dueAt: number, now: number): void {
-    const { flight } = iteration
-    if (iteration.step === WAITING) return this.#parts.waits!.start(iteration, dueAt)
+    const flight = this.#mainOf(iteration)
+    if (iteration.step === WAITING) return this.#parts.waits!.start(flight, dueAt)
     flight.moveTo(iteration)
     const hasHadTurn = this.#parts.compiled.relogin?.resumesStep(iteration) === true && !awaitsRetry(flight)
     if (hasHadTurn) this.#begin(flight, dueAt, now)
@@ -221,7 +232,7 @@ export class IterationLane implements Lane {
   #begin(flight: Flight, dueAt: number, now: number): void {
     const { steps, program, relogin } = this.#parts.compiled
     const { iteration } = flight
-    if (relogin !== undefined && flight.isMain && !awaitsRetry(flight) && relogin.replacesStep(iteration, now))
+    if (relogin !== undefined && flight.isMain && !awaitsRetry(flight) && relogin.replacesStep(flight, now))
       return this.#start(iteration, dueAt, now)
     if (flight.step < steps.length) return this.#steps.execute(flight, dueAt, now)
     const { maxAtOnce = () => Infinity } = this.#parts
@@ -245,8 +256,8 @@ export class IterationLane implements Lane {
     if (!parallel.isOver) {
       this.#startParallel(iteration, now)
       this.#parts.sink.idle(now)
-    } else if (parallel.isCancelled) this.#flights.cancel(iteration.flight)
-    else if (parallel.givesUp) this.#giveUp(iteration.flight)
+    } else if (parallel.isCancelled) this.#flights.cancel(this.#mainOf(iteration))
+    else if (parallel.givesUp) this.#giveUp(this.#mainOf(iteration))
     else {
       this.#parts.sink.parallelEnded?.(iteration, parallel.responseMs, parallel.serviceMs(now))
       this.#continue(iteration, parallel.pauseMs, parallel.stops, now)
@@ -254,11 +265,11 @@ export class IterationLane implements Lane {
   }
 
   #parallelCancelled(flight: Flight): void {
-    const { parallel, flight: main } = flight.iteration
+    const { parallel } = flight.iteration
     parallel!.cancel()
     parallel!.ended(flight.step)
     this.#flights.release(flight)
-    if (parallel!.isOver) this.#flights.cancel(main)
+    if (parallel!.isOver) this.#flights.cancel(this.#mainOf(flight.iteration))
   }
 
   /** The connection was lost in a pause. The user also waits out that of the step that is left out. */
@@ -304,16 +315,17 @@ export class IterationLane implements Lane {
    */
   #continue(iteration: Iteration, pauseMs: number, stepStops: Stop, now: number, dueAt = now): void {
     const { compiled, sink } = this.#parts
+    const flight = this.#mainOf(iteration)
     let stops = stepStops || iteration.lossStops
     if (stops === 'user') [iteration.user.isStopped, stops] = [true, 'at-once']
-    if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops !== false, now)
+    if (iteration.isLeaving) return this.#leaving!.continue(flight, stops !== false, now)
     iteration.beginPause(dueAt, stops === 'at-once' ? 0 : pauseMs)
-    const chosen = this.#steps.code?.next(iteration.flight)
-    const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? chosen ?? compiled.next(iteration))
+    const chosen = this.#steps.code?.next(flight)
+    const next = stops ? -1 : (compiled.relogin?.next(flight) ?? chosen ?? compiled.next(iteration))
     if (next < 0) return this.#end(iteration, now, iteration.pauseMs, stops)
     iteration.step = next
     if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, dueAt + iteration.pauseMs)
-    else this.#startNext(iteration.flight, dueAt, now)
+    else this.#startNext(flight, dueAt, now)
     sink.idle(now)
   }
 
@@ -379,7 +391,7 @@ export class IterationLane implements Lane {
 
   #cancelled(iteration: Iteration): void {
     const { sink } = this.#parts
-    if (iteration.isLeaving) return this.#leaving!.cancel(iteration, this.#timers.now())
+    if (iteration.isLeaving) return this.#leaving!.cancel(this.#mainOf(iteration), this.#timers.now())
     if (iteration.isUnderway || iteration.sentAt > 0 || iteration.pauseMs > 0) sink.cancelled(iteration)
     else sink.dropped(iteration)
     iteration.isActive = false
@@ -394,7 +406,7 @@ export class IterationLane implements Lane {
   }
 
   #makeFree(iteration: Iteration): void {
-    this.#free.push(iteration)
+    this.#free.push(this.#mainOf(iteration))
     this.holds?.userFreed(iteration.user)
     this.users.release(iteration.user, iteration.n)
   }

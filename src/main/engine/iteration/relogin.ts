@@ -37,12 +37,13 @@ export class Relogin {
   }
 
   /** Replaces the step that is due with a refresh or the login if the last one is too old. Returns whether it has. */
-  replacesStep(iteration: Iteration, now: number): boolean {
+  replacesStep(flight: Flight, now: number): boolean {
+    const { iteration } = flight
     const { user, interruption, isLeaving } = iteration
     const isTooOld = user.isPrepared && now - user.loggedInAt >= this.#afterMs
     if (!isTooOld || isLeaving || interruption !== null) return false
     interrupt(iteration)
-    iteration.step = this.next(iteration)!
+    iteration.step = this.next(flight)!
     return true
   }
 
@@ -82,17 +83,18 @@ export class Relogin {
     this.#draws?.count(flight, -1)
   }
 
-  /** The next step of an interrupted iteration; undefined if the usual order applies. */
-  next(iteration: Iteration): number | undefined {
-    const { interruption, user, flight } = iteration
+  /** The next step of an interrupted iteration; undefined if the usual order applies. @param flight its main one. */
+  next(flight: Flight): number | undefined {
+    const { iteration } = flight
+    const { interruption, user } = iteration
     if (interruption === null) return undefined
     if (interruption.phase === 'resumed') {
       iteration.interruption = null
       return undefined
     }
-    if (interruption.phase === 'due') this.#begin(iteration, this.#refreshes.length > 0 ? 'refresh' : 'login')
+    if (interruption.phase === 'due') this.#begin(flight, this.#refreshes.length > 0 ? 'refresh' : 'login')
     else if (interruption.phase === 'refresh' && (flight.isRefused || flight.failure !== null))
-      this.#begin(iteration, 'login')
+      this.#begin(flight, 'login')
     iteration.seedNumber = iteration.newSeedNumber()
     const isRefresh = interruption.phase === 'refresh'
     const step = (isRefresh ? this.#refreshes : this.#logins)[interruption.done++]
@@ -104,12 +106,13 @@ export class Relogin {
     return interruption.step
   }
 
-  #begin(iteration: Iteration, phase: 'refresh' | 'login'): void {
+  #begin(flight: Flight, phase: 'refresh' | 'login'): void {
+    const { iteration } = flight
     const { user, interruption } = iteration
     Object.assign(interruption!, { phase, done: 0 })
     // If it fails, the next iteration begins with the login.
     user.isPrepared = false
-    this.#draws?.renew(iteration.flight)
+    this.#draws?.renew(flight)
     // A refresh token can be a cookie.
     if (phase === 'refresh') return
     iteration.relogins++

@@ -1,7 +1,7 @@
 import type { Exchange } from '../measure/checks.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps } from './compile-steps.ts'
-import type { CodeRequest } from './code-requests.ts'
+import type { StepFailure } from './state/step-failure.ts'
 import type { Flight } from './state/flight.ts'
 import type { IterationSink } from './state/iteration-sink.ts'
 import type { StepRequests } from './step-requests.ts'
@@ -28,6 +28,21 @@ export interface CodeOfLane {
   /** Ends the scripts of an iteration. A response that has arrived is still counted. Returns whether any had begun. */
   cancel(flight: Flight): boolean
   close(): void
+}
+
+/** By default, a request of code has the cookies of its user, and follows redirects. */
+export interface SendingHabits {
+  hasCookies?: boolean
+  follows?: boolean
+}
+
+/** Receives what becomes of a request that code has sent. */
+export interface CodeRequest extends SendingHabits {
+  /** Head and body are valid only during the call. */
+  responded(exchange: Exchange): void
+  ended(failure: StepFailure | null): void
+  /** False if its script has ended or was cancelled. */
+  isAwaited(): boolean
 }
 
 /** What the code needs of its lane. */

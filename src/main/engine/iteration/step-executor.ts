@@ -194,7 +194,7 @@ export class StepExecutor implements FlightOwner {
     }
     if (!flight.isMain) iteration.parallel!.took(now - flight.dueAt + (flight.attempts?.spentMs ?? 0))
     if (flight.attempts !== null) flight.attempts = flight.generated = null
-    step.readPause?.(flight)
+    step.readPause?.(iteration, flight.seedNumber)
     const pauseMs = flight.isRefused ? 0 : step.thinkMs(flight.seedNumber)
     const stops = failure !== null && endsIteration(failure, step.stopsIteration)
     if (failure !== null && step.failsIteration) iteration.fail(failure, flight.dueAt)

@@ -5,6 +5,7 @@ import type { CompiledStep } from './compile-steps.ts'
 import type { Cookie, CookieJar } from '../../../shared/cookies.ts'
 import type { RequestVariant } from './state/optional-parts.ts'
 import type { Flight } from './state/flight.ts'
+import type { Iteration } from './state/iteration.ts'
 import { streamPlanFor } from '../transport/streams/stream-reader.ts'
 import { storeStepCookies } from './step-cookies.ts'
 import { linkedRequest, otherServerOf } from './targets/step-links.ts'
@@ -57,8 +58,8 @@ export class StepRequests implements RequestSource {
   }
 
   /** Lets variables take their values from this flight, also while its request is not being built. */
-  enter(flight: Flight): void {
-    this.#present = flight
+  enter(of: Flight | Iteration): void {
+    this.#present = 'iteration' in of ? of : this.#flights[of.slot]!
   }
 
   /** A time or a UUID of the request being built. It is new each time, unless code has seen the request or it is a retry. */

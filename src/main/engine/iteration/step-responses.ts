@@ -2,7 +2,6 @@ import type { Text } from '../../../shared/messages/message.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 import type { ContentDecoder } from '../measure/content-decoder.ts'
-import type { StreamSink } from '../transport/streams/stream-reader.ts'
 import type { CodeOfLane } from './step-code.ts'
 import type { CompiledStep, CompiledSteps } from './compile-steps.ts'
 import { NO_RESPONSE } from './flight-responses.ts'
@@ -113,9 +112,4 @@ export class StepResponses {
   #stepOf({ step }: Flight): CompiledStep {
     return this.#parts.compiled.steps[step]!
   }
-}
-
-/** Records what lanes measure of streams, for the step that reads them. */
-export function streamSinkOf(sink: IterationSink, flights: readonly Flight[]): StreamSink {
-  return { streamCounters: (_, slot) => sink.streamTotals?.(flights[slot]!) ?? [] }
 }

@@ -149,7 +149,7 @@ export class StepWatcher implements IterationSink {
     this.cancelled()
   }
 
-  heldSecrets({ values, user }: Flight): string[] {
+  heldSecrets({ values, user }: Iteration): string[] {
     const extracted = secretsOfValues(this.#compiled.steps[0]!.secrets.map((place) => values.get(place)))
     return [...extracted, ...(user.codeSecrets?.all ?? [])]
   }

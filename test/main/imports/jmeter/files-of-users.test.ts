@@ -40,15 +40,16 @@ describe.each([
       const data = cursorsOf(await openData(result.spec), 1)
       const { compiled, requests, flights } = prepareSteps(iterationSpec(result.spec), { seed: 1, data })
       const all = [1, 2, 3].map((number) => new VirtualUser(number, compiled))
-      const [iteration, paths] = [new Iteration((flights[0] = new Flight(0, true))), [] as string[]]
+      const [iteration, paths] = [new Iteration(0), [] as string[]]
       for (let n = 1; n <= 3 * loops; n++) {
         iteration.begin(all[(n - 1) % 3]!, n, 0)
+        ;(flights[0] ??= new Flight(0, true)).join(iteration)
         for (
           iteration.step = compiled.first(iteration);
           iteration.step >= 0;
           iteration.step = compiled.next(iteration)
         ) {
-          iteration.flight.moveTo(iteration)
+          flights[0].moveTo(iteration)
           paths.push(requests.requestFor(0).path)
         }
       }

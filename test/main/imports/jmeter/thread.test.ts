@@ -44,11 +44,12 @@ async function executed(groups: string): Promise<(string | number)[]> {
       { data },
     )
     const users = Array.from({ length: spec.load.connections! }, (_, i) => new VirtualUser(i + 1, compiled))
-    const iteration = new Iteration((flights[0] = new Flight(0, true)))
+    const iteration = new Iteration(0)
     for (let n = 1; n <= Math.min(totalIterations(spec.load)!, lastRowOf(spec, data)); n++) {
       iteration.begin(users[(n - 1) % users.length]!, n, 0)
+      ;(flights[0] ??= new Flight(0, true)).join(iteration)
       for (iteration.step = compiled.first(iteration); iteration.step >= 0; iteration.step = compiled.next(iteration)) {
-        iteration.flight.moveTo(iteration)
+        flights[0].moveTo(iteration)
         done.push(iteration.pauseMs, requests.requestFor(0).path.slice(1))
         iteration.pauseMs = compiled.steps[iteration.step]!.thinkMs(n)
       }

@@ -1,5 +1,5 @@
 import type * as Sdk from 'postman-collection'
-import type { SendingHabits } from '../../iteration/code-requests.ts'
+import type { SendingHabits } from '../../iteration/step-code.ts'
 import type { CodeResponse } from '../code-response.ts'
 import { sdk } from '../libraries.ts'
 import type { ScriptContext } from '../pm.ts'

@@ -219,7 +219,7 @@ class CodedSteps implements CodeOfLane {
     const step = this.#steps[flight.step]!
     const progress = this.#progressOf(flight)
     const user = this.#userOf(flight)
-    const ofShared = user.isReady ? null : this.#progressOf(flight.iteration.flight).run?.failure
+    const ofShared = user.isReady ? null : this.#progressOf(flight.iteration).run?.failure
     user.variables.follow(flight)
     const run = new StepRun(this.#surroundings, user, flight, { ...step, request: step.request(flight) })
     progress.run = run
@@ -422,7 +422,7 @@ class CodedSteps implements CodeOfLane {
     return user
   }
 
-  #progressOf({ slot }: Flight): Progress {
+  #progressOf({ slot }: { slot: number }): Progress {
     return (this.#progress[slot] ??= { run: null, responded: null, respondedAt: null, resume: null, jumps: 0 })
   }
 }
@@ -449,7 +449,7 @@ function stepsOfFlowCode(spec: Workload, code: TaskCode, habits: Habits): CodedS
 }
 
 function sharingOf({ store = SharedStore.ofProcess(), spec, sink }: CodedStepsParts): CodeSurroundings['sharing'] {
-  return { store, scrub: scrubberOf(spec), secretsOf: (flight) => sink.heldSecrets?.(flight) ?? [] }
+  return { store, scrub: scrubberOf(spec), secretsOf: (flight) => sink.heldSecrets?.(flight.iteration) ?? [] }
 }
 
 function maskedLog({ sink, admits }: CodedStepsParts, log: CodeLog): CodeSurroundings['log'] {

@@ -10,8 +10,8 @@ import type { Iteration } from '../state/iteration.ts'
 
 /** The values that the expressions of a task with steps can use. */
 export interface IterationValues extends ValueSources {
-  /** Makes `step` and the drawn values refer to the iteration of this flight. */
-  enter?: ((flight: Flight) => void) | undefined
+  /** Makes `step` and the drawn values refer to this flight, or to the main one of this iteration. */
+  enter?: ((of: Flight | Iteration) => void) | undefined
   /** Returns the flight that was entered last. */
   entered?: (() => Flight | null) | undefined
 }
@@ -38,7 +38,7 @@ export function compileCondition(
   const needs = textsOf(comparison, mapComparison).flatMap(stepValuesIn).map(placeOf)
   return (iteration) => {
     const { values, n } = iteration
-    sources.enter?.(iteration.flight)
+    sources.enter?.(iteration)
     const value = variable === null ? values.get(place) : variable.text(n)
     if (value == null || (isEmptyMissing && value === '') || needs.some((at) => values.get(at) === null)) return !wanted
     return (fixed ?? variant?.(n))?.(value) === wanted

@@ -18,7 +18,6 @@ import { asJson, jsonOfType, typeOfTemplate } from '../../request/variable-types
 import { nameAmongValues, variableValue, type ValueSources } from '../../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
 import type { Assignment, Instruction, Pause, WaitInstruction } from './flow-instructions.ts'
-import type { Flight } from '../state/flight.ts'
 import type { Iteration } from '../state/iteration.ts'
 import { timesOfMoment, waitMsOf } from '../../../../shared/task/steps/with-others.ts'
 import { limitsOf } from '../../../../shared/task/steps/rate-limits.ts'
@@ -103,7 +102,7 @@ function compileTake(take: Take, { placeOf }: ValueNames): WaitInstruction {
 export function compilePause(written: string, seed: number, names: ValueNames): Pause {
   if (!hasVariables(written)) return { length: parseThinkTime(written)! }
   const [length, textFor] = [{ minMs: 0, maxMs: 0 }, compileValue(written, seed, names)]
-  const read = ({ iteration, seedNumber }: Flight): Text | null => {
+  const read = (iteration: Iteration, seedNumber: number): Text | null => {
     const text = textFor(iteration, turnOf(seedNumber))
     if (text === null) return msg('pause.lacksValue', { pause: written })
     const found = parseThinkTime(text)
@@ -144,7 +143,7 @@ function compileValue(text: string, seed: number, { values, placeOf }: ValueName
     .map(placeOf)
   return (iteration, before) => {
     if (needs.some((place) => iteration.values.get(place) === null)) return null
-    values.enter?.(iteration.flight)
+    values.enter?.(iteration)
     seedNumber = numberInTurn(iteration.n, before)
     pauseMs = iteration.pauseMs
     return parts.reduce((result, part) => result + part.text(iteration.n), '')

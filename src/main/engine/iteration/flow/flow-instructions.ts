@@ -3,7 +3,6 @@ import type { Transaction } from '../../../../shared/task/task.ts'
 import type { ThinkTime } from '../../../../shared/task/steps/steps.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
 import { seededRandom } from '../../request/random-values.ts'
-import type { Flight } from '../state/flight.ts'
 import type { Iteration } from '../state/iteration.ts'
 import type { LoopTest } from './loops.ts'
 import type { QueueItem } from '../../queues/queue-messages.ts'
@@ -42,7 +41,7 @@ export interface Pause {
   /** With variables: as last read in this thread, which is also the guess for an iteration that has failed. */
   length: ThinkTime
   /** Only with variables: sets `length` for this iteration. Returns a problem if they give none. */
-  read?: ((flight: Flight) => Text | null) | undefined
+  read?: ((iteration: Iteration, seedNumber: number) => Text | null) | undefined
 }
 
 /** Stands for the step of an iteration that waits for a value, a moment or a turn, or for the end of its pause before a `put`. */

@@ -7,7 +7,6 @@ import type { FlowAction } from '../../../../shared/task/flow-action.ts'
 import { compileAction, type ActionContext } from './flow-actions.ts'
 import { defined } from '../../../../shared/records.ts'
 import type { QueueItem } from '../../queues/queue-messages.ts'
-import type { Flight } from '../state/flight.ts'
 import type { Iteration } from '../state/iteration.ts'
 import { compileLoop } from './loops.ts'
 import type { ParallelStep } from '../state/parallel-steps.ts'
@@ -33,7 +32,7 @@ export class FlowProgram {
   /** Set before the first iteration; null if transactions are not recorded. */
   watcher: TransactionWatcher | null = null
   /** Set before the first iteration, if the flow has a `put`. */
-  put: ((flight: Flight, queue: string, item: QueueItem) => void) | null = null
+  put: ((iteration: Iteration, queue: string, item: QueueItem) => void) | null = null
   readonly #instructions: readonly Instruction[]
   /** Where each iteration is, by its slot. */
   readonly #positions: Position[] = []
@@ -161,11 +160,7 @@ export class FlowProgram {
     if (wait.do !== 'put' || iteration.pauseMs > 0) return WAITING
     const text = wait.value(iteration, position.executions[at]!++)
     if (text !== null)
-      return void this.put!(
-        iteration.flight,
-        wait.queue,
-        defined<QueueItem>({ text, type: wait.type(text, iteration.n) }),
-      )
+      return void this.put!(iteration, wait.queue, defined<QueueItem>({ text, type: wait.type(text, iteration.n) }))
     fail(iteration, msg('queue.lacksValue', { queue: wait.queue }))
     return -1
   }
@@ -241,7 +236,7 @@ function pause(
   position: Position,
   iteration: Iteration,
 ): number {
-  const problem = read?.(iteration.flight) ?? null
+  const problem = read?.(iteration, iteration.seedNumber) ?? null
   if (problem !== null) {
     position.at = at - 1
     return fail(iteration, problem)

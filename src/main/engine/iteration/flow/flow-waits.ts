@@ -35,7 +35,7 @@ export interface FlowWaitParts extends Pick<MomentParts, 'timers'> {
   limits?: Limits | undefined
   /** Removes the secrets of the task. `secretsOf` returns those of an iteration. */
   scrub: Scrub
-  secretsOf: (flight: Flight) => readonly string[]
+  secretsOf: (iteration: Iteration) => readonly string[]
 }
 
 /**
@@ -59,7 +59,7 @@ export class FlowWaits {
     const used = usedLimits(spec).map((name) => [name, spec.rateLimits![name]!] as const)
     this.#limits =
       limits && used.length > 0 ? new LimitWaits(Object.fromEntries(used), limits, timers, countLimit) : null
-    if (parts.program !== undefined) parts.program.put = (flight, queue, item) => this.put(flight, queue, item)
+    if (parts.program !== undefined) parts.program.put = (iteration, queue, item) => this.put(iteration, queue, item)
   }
 
   get endsByTime(): boolean {
@@ -80,13 +80,13 @@ export class FlowWaits {
   }
 
   /** Begins the wait of an iteration whose step is {@link WAITING}. */
-  start(iteration: Iteration, dueAt: number): void {
+  start(flight: Flight, dueAt: number): void {
+    const { iteration } = flight
     const wait = this.#parts.program!.awaitedBy(iteration)
     if (wait.do === 'put') return this.#goOn(iteration, dueAt, false)
     if (wait.do === 'until') return this.#moments.add(iteration, wait, dueAt)
-    if (wait.do === 'limit')
-      return this.pass(iteration.flight, wait.names, dueAt, (at) => this.#goOn(iteration, at, false))
-    this.take(iteration.flight, wait.queue, wait.waitMs, (item) => {
+    if (wait.do === 'limit') return this.pass(flight, wait.names, dueAt, (at) => this.#goOn(iteration, at, false))
+    this.take(flight, wait.queue, wait.waitMs, (item) => {
       if (item !== null) wait.store(iteration, item)
       this.#goOn(iteration, this.#parts.timers.now(), item === null)
     })
@@ -134,9 +134,9 @@ export class FlowWaits {
     return this.#names.has(queue)
   }
 
-  put(flight: Flight, queue: string, item: QueueItem): void {
+  put(iteration: Iteration, queue: string, item: QueueItem): void {
     const { queues, scrub, secretsOf } = this.#parts
-    const secrets = secretsPassedOn(item.text, secretsOf(flight), scrub)
+    const secrets = secretsPassedOn(item.text, secretsOf(iteration), scrub)
     queues.put(queue, secrets.length === 0 ? item : { ...item, secrets })
   }
 

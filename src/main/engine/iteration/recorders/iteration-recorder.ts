@@ -357,7 +357,7 @@ class IterationRecorder implements IterationSink {
   }
 
   /** All steps have the same secret values. */
-  heldSecrets({ n, values, user }: Flight): string[] {
+  heldSecrets({ n, values, user }: Iteration): string[] {
     const extracted = secretsOfValues(this.#steps[0]!.secrets.map((place) => values.get(place)))
     return [...this.#recorder.rowSecrets(n), ...extracted, ...(user.codeSecrets?.all ?? [])]
   }

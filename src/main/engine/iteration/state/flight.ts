@@ -143,7 +143,7 @@ export class Flight {
     this.iteration = iteration
     this.user = iteration.user
     this.jar = iteration.user.jar
-    this.n = iteration.n
+    this.n = this.seedNumber = iteration.n
     this.attempts = this.generated = null
   }
 
@@ -173,8 +173,8 @@ export class Flight {
   }
 
   /** Fails the step if the variables in its think time give no duration. Returns the failure of the step. */
-  checkPause(read: ((flight: Flight) => Text | null) | undefined): StepFailure | null {
-    const message = this.failure === null && read !== undefined ? read(this) : null
+  checkPause(read: ((iteration: Iteration, seedNumber: number) => Text | null) | undefined): StepFailure | null {
+    const message = this.failure === null && read !== undefined ? read(this.iteration, this.seedNumber) : null
     if (message !== null) this.failure = { kind: 'check', status: 0, message, hasNoResponse: false }
     return this.failure
   }

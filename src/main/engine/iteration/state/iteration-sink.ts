@@ -87,7 +87,7 @@ export interface IterationSink {
   /** Code writes to its log. `write` must be called with the text, or with the text without its secrets. */
   logged?(flight: Flight, text: string, write: (text: string) => void): void
   /** The secrets that the iteration holds between its steps. */
-  heldSecrets?(flight: Flight): string[]
+  heldSecrets?(iteration: Iteration): string[]
   /** Code has set a variable. */
   variableSet?(flight: Flight, name: string, value: string): void
   /** Like {@link variableSet}, with all that a setup passes on. */

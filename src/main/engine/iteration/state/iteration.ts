@@ -2,7 +2,6 @@ import type { Text } from '../../../../shared/messages/message.ts'
 import { lacksResponse } from '../../../../shared/results/counting/totals/answers.ts'
 import { numberInTurn } from '../../request/random-values.ts'
 import type { ParallelStep, ParallelSteps, Stop } from './parallel-steps.ts'
-import type { Flight } from './flight.ts'
 import type { StepFailure } from './step-failure.ts'
 import type { UserValues } from './user-values.ts'
 import type { VirtualUser } from './virtual-user.ts'
@@ -26,9 +25,7 @@ export interface Interruption {
  * object is reused, so starting an iteration allocates nothing.
  */
 export class Iteration {
-  /** Executes its steps, unless they are parallel. */
-  readonly flight: Flight
-  /** That of {@link flight}. What others keep for an iteration is found by this number. */
+  /** That of its main flight. What others keep for an iteration is found by this number. */
   readonly slot: number
   /** Set by {@link begin}. */
   user!: VirtualUser
@@ -78,9 +75,8 @@ export class Iteration {
   #rounds: Map<string, number> | null = null
   #newSeeds = 0
 
-  constructor(flight: Flight) {
-    this.flight = flight
-    this.slot = flight.slot
+  constructor(slot: number) {
+    this.slot = slot
   }
 
   get values(): UserValues {
@@ -123,8 +119,6 @@ export class Iteration {
     this.seedNumber = n
     this.prepared = 0
     this.pauseMs = 0
-    this.flight.join(this)
-    this.flight.seedNumber = n
   }
 
   fail({ kind }: StepFailure, dueAt: number): void {

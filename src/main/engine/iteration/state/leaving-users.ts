@@ -1,5 +1,6 @@
 import { msg } from '../../../../shared/messages/en/engine.ts'
 import type { Logouts, UserPool } from '../../schedule/user-pool.ts'
+import type { Flight } from './flight.ts'
 import type { Iteration } from './iteration.ts'
 import type { IterationSink } from './iteration-sink.ts'
 import type { VirtualUser } from './virtual-user.ts'
@@ -15,9 +16,10 @@ export interface LeaveSteps {
 /** What leaving users need from the lane. */
 interface LeavingLane {
   sink: Pick<IterationSink, 'stepEnded'>
-  newIteration(): Iteration
+  /** Returns the main flight of an unused iteration. */
+  newIteration(): Flight
   /** Executes the current step. */
-  send(iteration: Iteration, now: number): void
+  send(flight: Flight, now: number): void
   release(iteration: Iteration): void
 }
 
@@ -69,15 +71,17 @@ export class LeavingUsers implements Logouts<VirtualUser> {
       const user = this.#waiting.shift()!
       this.#underway++
       this.#pool.beginLogout(user, user.lastIteration)
-      const iteration = this.#lane.newIteration()
-      iteration.beginLeaving(user, this.#steps[0]!, now)
-      this.#lane.send(iteration, now)
+      const flight = this.#lane.newIteration()
+      flight.iteration.beginLeaving(user, this.#steps[0]!, now)
+      flight.join(flight.iteration)
+      this.#lane.send(flight, now)
     }
     this.#isStarting = false
   }
 
   /** Called after each step. @param stops true if it has failed, and the others are skipped. */
-  continue(iteration: Iteration, stops: boolean, now: number): void {
+  continue(flight: Flight, stops: boolean, now: number): void {
+    const { iteration } = flight
     const next = stops ? undefined : this.#steps.find((step) => step > iteration.step)
     if (next === undefined) {
       this.#end(iteration)
@@ -86,12 +90,12 @@ export class LeavingUsers implements Logouts<VirtualUser> {
     iteration.step = next
     // Otherwise it could count as an iteration that is carried over from the warm-up.
     iteration.dueAt = now
-    this.#lane.send(iteration, now)
+    this.#lane.send(flight, now)
   }
 
   /** There is no iteration that could count as cancelled, so the step fails. */
-  cancel(iteration: Iteration, now: number): void {
-    const { flight } = iteration
+  cancel(flight: Flight, now: number): void {
+    const { iteration } = flight
     iteration.dueAt = now
     flight.moveTo(iteration)
     flight.begin(now)
