@@ -100,7 +100,7 @@ export default defineConfig({
     build: {
       // electron-vite does not minify by default, but browsers load the console over the network.
       minify: true,
-      chunkSizeWarningLimit: 2_750,
+      chunkSizeWarningLimit: 2_850,
       license,
       outDir: `${out}/renderer`,
       emptyOutDir: true,

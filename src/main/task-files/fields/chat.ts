@@ -40,14 +40,7 @@ export function applyChatFlags(raw: RawTask, request: Fields, flags: RunFlags, p
   request['headers'] = mergedHeaders<unknown>({ 'content-type': 'application/json' }, objectFields(request['headers']))
   request['stream'] ??= 'sse'
   if (typeof request['url'] === 'string') request['url'] = chatUrl(request['url'])
-  // llama.cpp closes the connection after each stream without saying so, which the next request would run into. Without TLS,
-  // a new connection costs next to nothing beside an answer.
-  const isPlain = !/^https:/i.test(String(request['url']))
-  raw['transport'] = {
-    timeout: DEFAULTS.timeout,
-    ...(isPlain && { keepAlive: false }),
-    ...objectFields(raw['transport']),
-  }
+  raw['transport'] = { timeout: DEFAULTS.timeout, ...objectFields(raw['transport']) }
 }
 
 function fieldsIn(body: unknown): Fields | null {

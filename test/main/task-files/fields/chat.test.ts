@@ -15,7 +15,7 @@ async function taskWith(flags: RunFlags, url = 'http://127.0.0.1:1', more: objec
 it('--chat asks for a streamed answer with its usage, and waits long enough', async () => {
   const { request, transport } = (await taskWith({ chat: 'tiny' })).spec()
   expect(request).toMatchObject({ method: 'POST', stream: 'sse', headers: { 'content-type': 'application/json' } })
-  expect(transport).toMatchObject({ timeout: '2m', keepAlive: false })
+  expect(transport).toMatchObject({ timeout: '2m' })
   expect(JSON.parse(request.body!)).toEqual({
     model: 'tiny',
     messages: [{ role: 'user', content: '{{words 250}}' }],
