@@ -98,7 +98,7 @@ export function trueFigures(played: readonly PlayedAnswer[]): Record<string, num
     ),
     ...statistics(
       'tokensPerSecond',
-      ofGood.map((ms) => 1000 / ms),
+      [...ofGood, ...ofFrozen].map((ms) => 1000 / ms),
       ['p5', 'p50', 'mean'],
     ),
     tokens: sum(good.map(tokensOf)),

@@ -14,9 +14,13 @@ export function isRpcCall({ body, send, stream }: RequestSpec): boolean {
 
 /** The kinds of errors that fail a request. A check that names one decides about it, as it does for a status. */
 export function failingRpcErrors(checks: readonly Check[]): RpcError[] {
-  const named = checks.flatMap((check) => {
-    const text = check.subject === 'json' ? formatJsonPath(check.path) : check.subject === 'body' ? check.text : ''
-    return text.split(/\W+/)
-  })
+  const named = checks.flatMap(wordsAccepting)
   return RPC_ERRORS.filter((kind) => !named.includes(kind))
+}
+
+/** A text that must be absent accepts no error, and an `error` within the result is another field. */
+function wordsAccepting(check: Check): string[] {
+  if (check.subject === 'body') return /^(?:not|!)/.test(check.operator) ? [] : check.text.split(/\W+/)
+  const words = check.subject === 'json' ? formatJsonPath(check.path).split(/\W+/) : []
+  return words.includes('result') ? words.filter((word) => word !== 'error') : words
 }

@@ -60,9 +60,9 @@ export class EventParser {
     this.onEvent = onEvent
   }
 
-  /** The data of an event that has not ended yet. */
-  get pending(): string {
-    return Buffer.concat(this.parts).toString('utf8')
+  /** The event that has not ended yet; null if it has no data. */
+  get pending(): { data: string; name: string } | null {
+    return this.hasData ? { data: this.joined(), name: this.name } : null
   }
 
   reset(): void {
@@ -162,9 +162,13 @@ export class EventParser {
     if (state !== LINE_START) return false
     const { name, hasData, lent, lentStart, collected } = this
     const data =
-      lent !== null ? textOf(lent, 'utf8', lentStart, lentStart + collected) : collected > 0 ? this.pending : ''
+      lent !== null ? textOf(lent, 'utf8', lentStart, lentStart + collected) : collected > 0 ? this.joined() : ''
     this.forget()
     return hasData && this.onEvent(data, name, collected >= MAX_DATA_BYTES)
+  }
+
+  private joined(): string {
+    return Buffer.concat(this.parts).toString('utf8')
   }
 
   private collect(bytes: Uint8Array, start: number, end: number): void {

@@ -29,6 +29,7 @@ export class ModelEvents {
   #longestGap = 0
   #firstKind: TextKind | 'hidden' | null = null
   #progress: 'unknown' | 'begun' | 'finished' = 'unknown'
+  #hasChoices = false
   #tokens: number | null = null
   #reasoningTokens = 0
   #promptTokens: number | null = null
@@ -49,7 +50,7 @@ export class ModelEvents {
     if (isError || NOTABLE.test(data)) {
       const json = parsed(data)
       this.#readEvent(fields(json), now)
-      this.readEnd(data)
+      if (this.isKnown && FINISHED.test(data)) this.#progress = 'finished'
       return errorInEvent(json, data, isError, this.#rpcErrors)
     }
     if (!OF_MODEL.test(data)) this.isOver ||= data === '[DONE]'
@@ -59,14 +60,14 @@ export class ModelEvents {
     return null
   }
 
-  /** Looks only for the end of the answer, as in an event that lacks its empty line. */
-  readEnd(data: string): void {
-    if (this.isKnown && FINISHED.test(data)) this.#progress = 'finished'
-  }
-
   /** The response has shown that it comes from a language model. */
   get isKnown(): boolean {
     return this.#progress !== 'unknown' || this.#texts > 0 || this.#tokens !== null
+  }
+
+  /** Like {@link isKnown}, but an opening such as Azure's, which has only an empty list of choices, is enough. */
+  get isLikely(): boolean {
+    return this.isKnown || this.#hasChoices
   }
 
   /** A model has begun an answer, in a format that marks its end, and has not finished it. */
@@ -89,30 +90,32 @@ export class ModelEvents {
     if (isFirst) return
     this.#longestGap = Math.max(this.#longestGap, ms)
     this.#expiredAt = now
-    this.record()
+    // The answer has no length, although some servers report a usage with each event.
+    const answer = { ...this.answer!, tokens: null, promptTokens: null, cachedTokens: null }
+    for (const counter of this.#counters) counter.recordAnswer(answer, this.#texts)
   }
 
   /** The figures so far; null if the response is not known to come from a model. */
   get answer(): ModelAnswer | null {
     if (!this.isKnown) return null
-    const tokens = this.#tokens
     const tokenGap = this.#tokenGap()
-    const wholeMs = this.#usageAt - this.#sentAt
     return {
       firstText: this.#texts > 0 ? this.#firstTextAt - this.#sentAt : null,
       tokenGap,
       textGap: this.#texts > 0 ? this.#longestGap : null,
-      tokensPerSecond: !tokens
-        ? null
-        : tokenGap !== null
-          ? 1000 / tokenGap
-          : wholeMs > 0
-            ? (1000 * tokens) / wholeMs
-            : null,
-      tokens,
+      tokensPerSecond: this.#speed(tokenGap),
+      tokens: this.#tokens,
       promptTokens: this.#promptTokens,
       cachedTokens: this.#cachedTokens,
     }
+  }
+
+  /** A timeout comes before the usage. Without a speed for such answers, the slowest would be missing. */
+  #speed(tokenGap: number | null): number | null {
+    const tokens = this.#tokens
+    if (tokenGap !== null) return tokens !== null || !Number.isNaN(this.#expiredAt) ? 1000 / tokenGap : null
+    const wholeMs = this.#usageAt - this.#sentAt
+    return tokens && wholeMs > 0 ? (1000 * tokens) / wholeMs : null
   }
 
   /** The mean time between the tokens whose arrival was seen. Without a usage, each event with text is one token. */
@@ -131,6 +134,7 @@ export class ModelEvents {
 
   #readEvent(event: Fields, now: number): void {
     if (this.#progress === 'unknown' && promisesEnd(event)) this.#progress = 'begun'
+    this.#hasChoices ||= Array.isArray(event['choices'])
     const kind = textIn(event)
     if (kind !== null) this.#addText(kind, now)
     else if (hidesReasoning(event)) this.#firstKind ??= 'hidden'

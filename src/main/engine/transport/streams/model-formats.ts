@@ -152,7 +152,9 @@ export function usageIn(event: Fields): Usage {
   // llama.cpp has these even without `include_usage`.
   const { predicted_n: predicted, prompt_n: evaluated, cache_n: cached } = fields(timings)
   const prompt = event['prompt_eval_count'] ?? event['tokens_evaluated'] ?? sumOf(evaluated, cached)
-  return usageOf(event['eval_count'] ?? predicted ?? event['tokens_predicted'], null, prompt, cached)
+  // Its earlier events have a running count, but most of them are not parsed.
+  const atStop = event['stop'] === true ? event['tokens_predicted'] : null
+  return usageOf(event['eval_count'] ?? predicted ?? atStop, null, prompt, cached)
 }
 
 function usageOf(tokens: unknown, reasoning: unknown, prompt: unknown, cached: unknown): Usage {

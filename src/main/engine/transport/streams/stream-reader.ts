@@ -172,7 +172,7 @@ class StreamedResponse {
   expire(now: number): void {
     if (this.holder !== null || this.#isFinished) return
     for (const counter of this.#counters) counter.recordWait(this.#pieces === 0, now - this.#previousAt)
-    if (this.#pieces === 0 || this.model.isKnown) this.model.expire(now)
+    if (this.#pieces === 0 || this.model.isLikely) this.model.expire(now)
   }
 
   /** A server may send an error, or its whole answer, as JSON in place of events. */
@@ -194,7 +194,9 @@ class StreamedResponse {
     if (this.#isFinished) return
     this.#isFinished = true
     if (this.#parser instanceof JsonLines) this.#parser.end()
-    else if (this.model.isUnfinished) this.model.readEnd(this.#parser!.pending)
+    // A last event without its empty line is not counted, but it may tell how the answer has ended.
+    const last = this.#parser instanceof EventParser ? this.#parser.pending : null
+    if (last !== null) this.#inspect(last.data, last.name)
     if (needsWholeAnswer) this.#needWholeAnswer()
     if (this.failure === null) this.model.record()
   }

@@ -1,8 +1,9 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { StreamPlan } from '../../../../../src/main/engine/transport/common/compiled-request.ts'
 import { MAX_DATA_BYTES } from '../../../../../src/main/engine/transport/streams/event-parser.ts'
 import { ModelEvents } from '../../../../../src/main/engine/transport/streams/model-events.ts'
 import { StreamReader } from '../../../../../src/main/engine/transport/streams/stream-reader.ts'
+import { StreamTotal } from '../../../../../src/shared/results/counting/totals/stream-total.ts'
 
 const anthropic = (delta: object): object => ({ type: 'content_block_delta', delta })
 const chat = (delta: object, reason: string | null = null): object => ({ choices: [{ delta, finish_reason: reason }] })
@@ -56,6 +57,46 @@ describe('a model that makes 100 tokens per second, 200 of reasoning and then 51
     for (const at of [2010, 2510]) model.read(answer!, at)
     model.read(end!, 2510)
     expect(model.answer).toMatchObject({ tokens: 251, tokensPerSecond: 100 })
+  })
+})
+
+describe('an answer of 10 tokens per second that is not read to its end', () => {
+  /** The events, one every 100 ms, and a timeout when the next one is due. */
+  function expired(events: readonly object[]): StreamTotal {
+    const total = new StreamTotal()
+    const reader = new StreamReader(() => ({ mode: 'sse', expect: { answer: 'end' } }), {
+      streamCounters: () => [total],
+    })
+    reader.start(0, 0, 0)
+    for (const [i, event] of events.entries()) {
+      const bytes = Buffer.from(`data: ${JSON.stringify(event)}\n\n`)
+      reader.receive(bytes, 0, bytes.length, 100 * (i + 1), true)
+    }
+    using _clock = vi.spyOn(performance, 'now').mockReturnValue(100 * (events.length + 1))
+    reader.expire({ kind: 'timeout', message: '' })
+    return total
+  }
+
+  test.each<[string, (count: number) => object]>([
+    ['OpenAI', () => chat({ content: 'Hi' })],
+    ['llama.cpp', (count) => ({ content: 'Hi', stop: false, tokens_predicted: count, tokens_evaluated: 9 })],
+    [
+      'Gemini',
+      (count) => ({ ...gemini({ text: 'Hi' }), usageMetadata: { candidatesTokenCount: count, promptTokenCount: 9 } }),
+    ],
+  ])('has that speed after a timeout at %s, and its usage is left out', (_, eventOf) => {
+    const result = expired([1, 2, 3].map(eventOf)).result(1)
+    expect(result).toMatchObject({ tokenGap: { max: 100 }, tokensPerSecond: { min: 10 } })
+    expect([result.tokens, result.promptTokens, result.answerLength]).toEqual([undefined, undefined, undefined])
+  })
+
+  test.each([{ choices: [], prompt_filter_results: [] }, { choices: [{ delta: { role: 'assistant' } }] }])(
+    'has waited for its first token if only %j has arrived',
+    (opening) => expect(expired([opening]).silence.count).toBe(1),
+  )
+
+  test('is not the progress of a job', () => {
+    expect(expired([{ job: 7, done: false }]).silence.count).toBe(0)
   })
 })
 

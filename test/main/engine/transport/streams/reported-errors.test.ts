@@ -37,6 +37,8 @@ function outcomeOf(body: string, request: object = {}, checks?: string[]): strin
 test.for([
   ...['error', 'abort'].map((reason) => [sse(chat(null), chat(reason), '[DONE]'), `with the reason ${reason}`]),
   [sse({ choices: [{ text: '', finish_reason: 'abort' }] }), 'abort'],
+  [sse(chat(null), chat('error')).trimEnd(), 'with the reason error'],
+  [`${sse(chat('stop'))}error: {"message":"no free slot"}\n`, 'no free slot'],
   [sse(gemini('MALFORMED_FUNCTION_CALL')), 'MALFORMED_FUNCTION_CALL'],
   [sse({ promptFeedback: { blockReason: 'SAFETY' } }), 'SAFETY'],
   [sse({ type: 'response.cancelled' }), 'cancelled'],
@@ -95,6 +97,9 @@ describe('JSON-RPC', () => {
     [error, ['$.error.code == -32602'], null],
     [result(true), ['$.result.isError == true'], null],
     [error, ['$.result.isError != true'], 'JSON-RPC error -32602 Unknown tool'],
+    [error, ['$.result.error not exists'], 'JSON-RPC error -32602 Unknown tool'],
+    [error, ['body not contains "internal error"'], 'JSON-RPC error -32602 Unknown tool'],
+    [error, ['body contains "error"'], null],
   ])('%j with the checks %j: %s', ([response, checks, failure]) => {
     for (const text of [JSON.stringify(response), `event: message\n${sse(response)}`]) {
       expect(judged(text, checks)).toBe(failure)
