@@ -36,7 +36,15 @@ const FAILED_ENDS: ReadonlySet<unknown> = new Set([
   // Gemini
   'OTHER',
   'MALFORMED_FUNCTION_CALL',
+  'MALFORMED_RESPONSE',
   'UNEXPECTED_TOOL_CALL',
+  'TOO_MANY_TOOL_CALLS',
+  'MISSING_THOUGHT_SIGNATURE',
+  'IMAGE_OTHER',
+  'NO_IMAGE',
+  'PUP_LIMITED_DISABLED',
+  // Anthropic
+  'schema_enforcement_failed',
 ])
 
 /**
@@ -60,14 +68,14 @@ export function isLast(event: Fields): boolean {
 }
 
 /** The reason for which the server has given up the answer; null if it has not. */
-export function failedEndIn({ type, choices, candidates, promptFeedback }: Fields): string | null {
+export function failedEndIn({ type, choices, candidates, promptFeedback, delta }: Fields): string | null {
   if (type === 'response.cancelled') return 'cancelled'
   const { blockReason } = fields(promptFeedback)
   if (typeof blockReason === 'string') return blockReason
   const answers = choices ?? candidates
   const reasons = Array.isArray(answers)
     ? answers.map(fields).map((one) => one['finish_reason'] ?? one['finishReason'])
-    : []
+    : [fields(delta)['stop_reason']]
   return (reasons.find((reason) => FAILED_ENDS.has(reason)) as string | undefined) ?? null
 }
 

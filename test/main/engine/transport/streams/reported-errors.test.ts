@@ -41,6 +41,8 @@ test.for([
   [`${sse(chat('stop'))}error: {"message":"no free slot"}\n`, 'no free slot'],
   [sse(gemini('MALFORMED_FUNCTION_CALL')), 'MALFORMED_FUNCTION_CALL'],
   [sse({ promptFeedback: { blockReason: 'SAFETY' } }), 'SAFETY'],
+  [sse({ candidates: [{ finishReason: 'MALFORMED_RESPONSE' }] }), 'MALFORMED_RESPONSE'],
+  [sse({ type: 'message_delta', delta: { stop_reason: 'schema_enforcement_failed' } }), 'schema_enforcement_failed'],
   [sse({ type: 'response.cancelled' }), 'cancelled'],
   ['{"error":{"message":"prompt too long"}}', 'prompt too long'],
   ['\n{\n  "error": {\n    "message": "prompt too long"\n  }\n}\n', 'prompt too long'],
