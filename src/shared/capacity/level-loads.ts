@@ -6,6 +6,8 @@ import type { Summary } from '../results/summary.ts'
 import { k6DurationMs } from '../task/k6-duration.ts'
 import { isClosed } from '../task/load/load.ts'
 import { onlyStays } from '../task/running/held-users.ts'
+import { checksOf, limitsWait } from '../task/expressions/check.ts'
+import { stepTasks } from '../task/steps/steps.ts'
 import { mayStay } from '../task/steps/hold.ts'
 import { withLoads, type SearchPlan } from '../task/running/search-plan.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
@@ -67,8 +69,7 @@ export class LevelLoads {
     return [...task.thresholds, ...spec.thresholds].some((expression) => {
       const threshold = thresholdOf({ expression })
       if (threshold == null || isOfOther(threshold.step)) return false
-      // With goodput, checks say it.
-      return 'stat' in threshold || 'speed' in threshold || threshold.metric === 'goodput'
+      return threshold.metric === 'goodput' ? hasTimedCheck(spec, step) : 'stat' in threshold || 'speed' in threshold
     })
   }
 
@@ -233,4 +234,10 @@ export class LevelLoads {
     const weights = this.#workloads.map(({ spec: { load } }) => (isClosed(load) ? peakOf(load) : 0))
     return dividedUsers(Math.round(level), weights)
   }
+}
+
+/** Goodput says how long users may wait only where a check does. */
+function hasTimedCheck(spec: TaskSpec, step: string): boolean {
+  const own = stepTasks(spec)[spec.steps?.findIndex(({ name }) => name === step) ?? -1]
+  return own !== undefined && checksOf(own).some(limitsWait)
 }

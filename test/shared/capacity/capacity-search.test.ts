@@ -80,6 +80,20 @@ test('keeps the steps of the answer and of the lowest level that failed', async 
   expect(kept.toSorted((a, b) => a - b)).toEqual([bounds.holds, bounds.failsAt])
 })
 
+test.each([
+  ['goodput>95%', [], false],
+  ['goodput>95%', ['stream.tokens >= 10'], false],
+  ['goodput>95%', ['duration < 1s'], true],
+  ['goodput>95%', ['stream.firstText < 1s'], true],
+  ['goodput>95%', ['stream.tokensPerSecond > 20'], true],
+  ['stream.tokensPerSecond.p5>20', [], true],
+])('whether %s with the checks %j says how long users may wait: %s', (threshold, checks, says) => {
+  const steps = [{ name: 'ask', request: { ...request, stream: 'sse' }, checks }, ...visit('1s')]
+  const task = requireTaskSpec({ ...users('1s'), steps, thresholds: [`ask: ${threshold}`] })
+  const loads = new LevelLoads(searchPlan(task, 'users'))
+  expect(['ask', 'step 0'].map((step) => loads.limitsTime(0, step))).toEqual([says, false])
+})
+
 test('a threshold on the time of one scenario or step says nothing about the others', () => {
   const scenario = (...thresholds) => ({ load: { users: 1, duration: '1m' }, steps: visit('1s', '1s'), thresholds })
   const scenarios = { a: scenario('p95<1s'), b: scenario('step 1: p95<1s'), c: scenario(), d: scenario() }

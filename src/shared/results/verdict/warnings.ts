@@ -155,8 +155,8 @@ function dilutedErrors({ isScenario, results: { requests, ledger } }: WarningInp
 }
 
 /**
- * Whether a threshold has judged the errors of the run. One on a step, on checks or on a metric of a script counts only
- * if it has failed or accepted many: `http_req_failed`, for example, knows nothing of failed checks and exceptions.
+ * Whether a threshold has judged the errors of the run. One on a step, checks, goodput or a metric of a script counts
+ * only if it has failed or accepted many: `http_req_failed`, for example, knows nothing of failed checks and exceptions.
  * A limit on a number accepts no share, because it was set for some size of run.
  */
 export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolean {
@@ -172,8 +172,7 @@ export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolea
   }
   if (threshold.metric === 'failures' || (threshold.metric === 'stream' && threshold.figure === 'lost'))
     return isUpperLimit && !ok
-  if (threshold.metric === 'goodput')
-    return threshold.unit === '%' && (threshold.step === undefined ? value < 100 : isMany(1 - value / 100))
+  if (threshold.metric === 'goodput') return threshold.unit === '%' && isMany(1 - value / 100)
   if (threshold.metric === 'checks') return isMany(1 - value / 100)
   if (threshold.metric !== 'custom' || threshold.figure === 'value') return false
   return threshold.figure === 'rate' ? isMany(isUpperLimit ? value : 1 - value) : isUpperLimit && !ok

@@ -171,6 +171,14 @@ export function checksOf(spec: CheckedTask): Check[] {
   return [...checks, added!]
 }
 
+/** Whether a check fails a response for being slow. */
+export function limitsWait(check: Check): boolean {
+  if (check.subject === 'duration') return check.operator.startsWith('<')
+  if (check.subject !== 'stream') return false
+  if (check.figure === 'tokensPerSecond') return check.operator.startsWith('>')
+  return ANSWER_TIMES.some((name) => name === check.figure) && check.operator.startsWith('<')
+}
+
 /** The default check of the protocol. Null if a check names the statuses that it accepts, and for TCP, which has none. */
 export function defaultCheckOf(task: CheckedTask, protocol: string = protocolIn(task)): string | null {
   return defaultBeside(parsedChecks(task.checks), task, protocol)

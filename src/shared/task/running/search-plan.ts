@@ -4,6 +4,7 @@ import { isClosed } from '../load/load.ts'
 import { withoutStartTime } from '../load/script-load.ts'
 import { workloadsIn } from '../scenarios/scenarios.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
+import { blocksIn } from '../steps/flow.ts'
 import { mapLimits } from '../steps/rate-limits.ts'
 import { metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
@@ -73,7 +74,10 @@ export function searchPlan(task: TaskSpec, by: SearchBy = defaultTerms(task)): S
     spec: {
       ...rest,
       ...(pacing !== undefined && !hasScenarios(task) && { pacing }),
-      thresholds: [...capacityThresholds(task.thresholds, hasRate), ...limitOfLosses(task)],
+      thresholds: [
+        ...capacityThresholds(task.thresholds, hasRate, workloads.some(mayFailBetweenSteps)),
+        ...limitOfLosses(task),
+      ],
     },
     level: counted.reduce((sum, { load }) => sum + peakOf(load), 0),
     isGuess: loads.some(({ isGuess }) => isGuess === true),
@@ -123,17 +127,28 @@ function loadAtRate({ connections, arrivals, maxInFlight, userPool, shownPer }: 
   return { rate, ...Object.fromEntries(kept.filter(([, value]) => value !== undefined)) }
 }
 
-/** The thresholds of a search. Adds limits for errors and for the achieved rate, unless the task has its own. */
-export function capacityThresholds(expressions: readonly string[], hasRate = true): string[] {
+/**
+ * The thresholds of a search. Adds limits for errors and for the achieved rate, unless the task has its own.
+ * @param failsBetweenSteps an iteration can fail although all its requests are good.
+ */
+export function capacityThresholds(
+  expressions: readonly string[],
+  hasRate = true,
+  failsBetweenSteps = false,
+): string[] {
   const thresholds = loadLimits(expressions, hasRate)
   const has = (name: 'errors' | 'goodput' | 'rate'): boolean =>
     thresholds.some(({ metric, step }) => metric === name && step === undefined)
   return [
     ...thresholds.map(formatThreshold),
     // A request that misses a check is an error too, so a limit of errors would overrule that of goodput.
-    ...(has('errors') || has('goodput') ? [] : ['errors<1%']),
+    ...(has('errors') || (has('goodput') && !failsBetweenSteps) ? [] : ['errors<1%']),
     ...(has('rate') || !hasRate ? [] : ['rate>=95%']),
   ]
+}
+
+function mayFailBetweenSteps({ flow }: TaskSpec): boolean {
+  return blocksIn(flow).some((block) => ['until', 'while', 'take', 'code'].some((kind) => kind in block))
 }
 
 /** Losses are a small share of the errors if users also make many visits. */

@@ -187,7 +187,7 @@ test('errors that the generator may have caused make the result not trustworthy,
   expect(summaryOf(['errors<1%'], failing('timeout'), withLoopLag(2000)).verdict).toBe('not-trustworthy')
   expect(summaryOf(['errors<1%'], failing('timeout'), withLoopLag(50)).verdict).toBe('failed')
   expect(summaryOf(['errors<1%'], failing('reset'), withLoopLag(2000)).verdict).toBe('failed')
-  const slow = (us: number, ms: number): string =>
+  const slow = (us: number, ms: number, check = 'duration < 50ms'): string =>
     summaryFor(
       runOf(
         ['checks>99%', 'errors<1%'],
@@ -205,9 +205,10 @@ test('errors that the generator may have caused make the result not trustworthy,
             withLoopLag(ms),
           ),
         ],
-        { checks: ['duration < 50ms'] },
+        { checks: [check] },
       ),
     ).verdict
+  expect(slow(60_000, 15, 'stream.firstText < 50ms')).toBe('not-trustworthy')
   expect([slow(60_000, 15), slow(60_000, 5), slow(600_000, 15)]).toEqual(['not-trustworthy', 'failed', 'failed'])
 })
 

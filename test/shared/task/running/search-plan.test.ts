@@ -50,3 +50,12 @@ test('times, speeds and the share of goodput limit a search, and that share repl
   expect(capacityThresholds([...limits, 'stream.tokens>=500/s'], false)).toEqual(limits)
   expect(capacityThresholds(['goodput>=20/s'], false)).toEqual(['errors<1%'])
 })
+
+test.each([
+  [{ repeat: 3, do: ['list'] }, []],
+  [{ until: 'step.state == "done"', do: ['list'] }, ['errors<1%']],
+])('goodput replaces the limit of errors unless an iteration can fail without a request: %j', (block, added) => {
+  const task = { steps: [{ ...steps[0], extract: { state: '$.state' } }], flow: [block], thresholds: ['goodput>90%'] }
+  const { spec } = searchPlan(requireTaskSpec({ ...task, load: { users: 1, duration } }), 'users')
+  expect(spec.thresholds).toEqual(['goodput>90%', ...added])
+})

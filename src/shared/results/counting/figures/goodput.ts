@@ -18,11 +18,11 @@ export function goodOfStep({ requests, retried, failed, rejected, stream }: Step
   return { judged, passed, requests: Math.min(passed, requests - retried) }
 }
 
-export function goodOfWorkload(total: TallyTotal, parts: readonly MeasuredPart[]): GoodRequests {
+export function goodOfWorkload(total: TallyTotal, parts: readonly MeasuredPart[], isScript: boolean): GoodRequests {
   const { counts, steps } = total
   if (parts.length > 0) return sumOfGood(steps.filter((_, place) => !parts[place]?.transaction).map(goodOfStep))
-  // Without a request, as in a script that only computes, iterations have nothing to stand for.
-  const passed = Math.min(counts.completed - counts.failed, counts.requests)
+  // Each iteration is one request, except in a script, which has had none.
+  const passed = isScript ? 0 : counts.completed - counts.failed
   return { judged: passed + counts.failed, passed, requests: passed }
 }
 

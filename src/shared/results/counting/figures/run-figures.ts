@@ -273,7 +273,7 @@ export class RunFigures {
 
   /** The sums of a run with scenarios lack the steps that no threshold names, so each scenario is asked. */
   get #good(): GoodRequests {
-    return sumOfGood(this.#all(({ sums }) => goodOfWorkload(sums.total, sums.parts)))
+    return sumOfGood(this.#all(({ sums, isScript }) => goodOfWorkload(sums.total, sums.parts, isScript)))
   }
 
   /** The period in which rates are shown. */

@@ -185,7 +185,7 @@ export function figuresOf(
     count: countReader(total, inProgress),
     succeeded: completed - failed,
     requests: counts.requests,
-    good: rates.good ?? goodOfWorkload(total, parts),
+    good: rates.good ?? goodOfWorkload(total, parts, isScript),
     ...streamFigures(stream),
     perSecond(count, per) {
       // Steps have responses long before the first iteration ends.

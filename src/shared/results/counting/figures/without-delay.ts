@@ -1,5 +1,5 @@
 import { significant } from '../../../format.ts'
-import { checksOf } from '../../../task/expressions/check.ts'
+import { checksOf, limitsWait } from '../../../task/expressions/check.ts'
 import { hasSteps, stepTasks } from '../../../task/steps/steps.ts'
 import type { CountName } from '../../../task/thresholds/metric-table.ts'
 import type {
@@ -25,8 +25,8 @@ import { streamFigures, type StreamTotal } from '../totals/stream-total.ts'
 import type { Workload } from '../../../task/workload.ts'
 
 /**
- * A check on the response time. `place` is its index among the checks of the task. `ms` is its limit; null in a task
- * with steps, where the check applies to the time of a single step.
+ * A check on a time or a speed. `place` is its index among the checks of the task. `ms` is its limit; null unless it
+ * applies to the response time of a task without steps.
  */
 export interface TimedCheck {
   place: number
@@ -39,9 +39,7 @@ export function timedChecks(spec: Workload): TimedCheck[] {
   return stepTasks(spec)
     .flatMap((task, step) => checksOf(task).map((check) => ({ check, step })))
     .flatMap(({ check, step }, place) =>
-      check.subject === 'duration' && check.operator.startsWith('<')
-        ? [{ place, step, ms: hasSteps(spec) ? null : check.ms }]
-        : [],
+      limitsWait(check) ? [{ place, step, ms: check.subject === 'duration' && !hasSteps(spec) ? check.ms : null }] : [],
     )
 }
 

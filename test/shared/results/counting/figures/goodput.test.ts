@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest'
+import { RunAggregate } from '../../../../../src/shared/results/counting/aggregate.ts'
+import { judgesErrors } from '../../../../../src/shared/results/verdict/warnings.ts'
+import { compileLoad } from '../../../../../src/shared/task/load/load.ts'
 import { parseThreshold } from '../../../../../src/shared/task/thresholds/threshold-parser.ts'
 import { serve } from '../../../../support/answering-server.ts'
 import { runFlow } from '../../../../support/flow-run.ts'
 import { runUsers, step } from '../../../../support/simulated-users.ts'
+import { sample, spec, times, type Counts } from '../../../samples.ts'
 
 async function figuresOf(...task: Parameters<typeof runUsers>) {
   const { aggregate, samples } = await runUsers(...task)
@@ -30,6 +34,36 @@ test('counts the requests that pass their checks, also if their iteration goes o
     [75, false],
     [3, true],
   ])
+})
+
+/** Ten equal seconds of a single request at 10/s. */
+function ofRequest(counts: Counts, thresholds: string[] = []) {
+  const load = { rate: 10, duration: '10s' }
+  const aggregate = new RunAggregate(spec(load, thresholds), compileLoad(load))
+  for (let second = 0; second < 10; second++) {
+    aggregate.add('a', sample(second, counts))
+    aggregate.closeSecond(second)
+  }
+  aggregate.end(10_000)
+  return aggregate.figures
+}
+
+test('counts responses whose requests were sent before a level of a search began', () => {
+  const figures = ofRequest({ response: times(10, 1000), requests: 8 })
+  expect(figures.goodput().goodput).toEqual({ requests: 100, share: 1, perSecond: 10 })
+})
+
+test('with refused connections, thresholds on requests and goodput have the rate that is shown', () => {
+  const errors = [{ kind: 'refused', status: 0, message: 'refused', count: 4 }] as const
+  const counts = { response: times(10, 1000), requests: 6, errors: [...errors] }
+  const figures = ofRequest(counts, ['requests >= 6/s', 'goodput >= 6/s', 'goodput >= 60%'])
+  expect(figures.rates().achievedRate).toBe(6)
+  expect(figures.thresholds().map(({ value }) => value)).toEqual([6, 6, 60])
+})
+
+test('a few bad requests do not hide the warning of many failed iterations', () => {
+  const judges = (value: number) => judgesErrors({ expression: 'goodput>80%', value, ok: value > 80 })
+  expect([99.9, 85, 70].map(judges)).toEqual([false, true, true])
 })
 
 test('needs a unit, because a share without one would pass as a count', () => {
