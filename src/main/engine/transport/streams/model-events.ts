@@ -4,7 +4,7 @@ import type { ModelAnswer } from '../../../../shared/results/model-answer.ts'
 import type { RpcError } from '../../../../shared/task/expressions/json-rpc.ts'
 import { fields, parsed, type Fields } from './event-fields.ts'
 import { FINISHED, hidesReasoning, isLast, MORE_REASONING, MORE_TEXT, NOTABLE, OF_MODEL } from './model-formats.ts'
-import { promisesEnd, textIn, usageIn, type TextKind } from './model-formats.ts'
+import { endedChoicesIn, promisesEnd, textIn, usageIn, type TextKind } from './model-formats.ts'
 import { errorInEvent } from './reported-errors.ts'
 
 /** An answer that arrives within this time was buffered on its way, so the time says nothing about the model. */
@@ -32,6 +32,8 @@ export class ModelEvents {
   #hasChoices = false
   #tokens: number | null = null
   #reasoningTokens = 0
+  /** A request with `n` gets several answers side by side. Its usage counts all of them, but each has its own speed. */
+  readonly #endedChoices = new Set<unknown>()
   #promptTokens: number | null = null
   #cachedTokens: number | null = null
   #usageAt = NaN
@@ -110,12 +112,16 @@ export class ModelEvents {
     }
   }
 
+  get #choices(): number {
+    return Math.max(1, this.#endedChoices.size)
+  }
+
   /** A timeout comes before the usage. Without a speed for such answers, the slowest would be missing. */
   #speed(tokenGap: number | null): number | null {
     const tokens = this.#tokens
     if (tokenGap !== null) return tokens !== null || !Number.isNaN(this.#expiredAt) ? 1000 / tokenGap : null
     const wholeMs = this.#usageAt - this.#sentAt
-    return tokens && wholeMs > 0 ? (1000 * tokens) / wholeMs : null
+    return tokens && wholeMs > 0 ? (1000 * tokens) / this.#choices / wholeMs : null
   }
 
   /** The mean time between the tokens whose arrival was seen. Without a usage, each event with text is one token. */
@@ -128,13 +134,14 @@ export class ModelEvents {
     const isExpired = !Number.isNaN(this.#expiredAt)
     const ms = (isExpired ? this.#expiredAt : this.#lastTextAt) - (skipped > 0 ? this.#answerAt : this.#firstTextAt)
     // The first token was generated before it arrived.
-    const later = (this.#tokens ?? this.#texts) - skipped - (isExpired ? 0 : 1)
+    const later = ((this.#tokens ?? this.#texts) - skipped) / this.#choices - (isExpired ? 0 : 1)
     return later > 0 && ms >= MIN_GENERATION_MS ? ms / later : null
   }
 
   #readEvent(event: Fields, now: number): void {
     if (this.#progress === 'unknown' && promisesEnd(event)) this.#progress = 'begun'
     this.#hasChoices ||= Array.isArray(event['choices'])
+    for (const index of endedChoicesIn(event)) this.#endedChoices.add(index)
     const kind = textIn(event)
     if (kind !== null) this.#addText(kind, now)
     else if (hidesReasoning(event)) this.#firstKind ??= 'hidden'

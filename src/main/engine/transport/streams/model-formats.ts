@@ -79,6 +79,15 @@ export function failedEndIn({ type, choices, candidates, promptFeedback, delta }
   return (reasons.find((reason) => FAILED_ENDS.has(reason)) as string | undefined) ?? null
 }
 
+/** The indexes of the alternative answers that end with this event. */
+export function endedChoicesIn({ choices, candidates }: Fields): unknown[] {
+  const answers = choices ?? candidates
+  const ended = Array.isArray(answers)
+    ? answers.map(fields).filter((one) => one['finish_reason'] ?? one['finishReason'])
+    : []
+  return ended.map(({ index }) => index ?? 0)
+}
+
 /** `summary`: of reasoning. It may come long after the tokens that it sums up. Calls of tools count as `text`. */
 export type TextKind = 'text' | 'reasoning' | 'summary'
 

@@ -145,3 +145,14 @@ describe('the end of an answer', () => {
     expect(failureOf(sse(event))).toBeUndefined()
   })
 })
+
+test('several choices each have the speed of one answer, and their tokens add up', () => {
+  const model = new ModelEvents(0)
+  const send = (index, delta, reason, at) =>
+    model.read(JSON.stringify({ choices: [{ index, delta, finish_reason: reason }] }), at)
+  for (let at = 100; at <= 300; at += 20) for (const index of [0, 1, 2]) send(index, { content: 'Hi' }, null, at)
+  for (const index of [0, 1, 2, 2]) send(index, {}, 'stop', 300)
+  model.read(JSON.stringify({ choices: [], usage: { completion_tokens: 33 } }), 300)
+
+  expect(model.answer).toMatchObject({ tokenGap: 20, tokensPerSecond: 50, tokens: 33 })
+})
