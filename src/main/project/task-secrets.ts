@@ -202,9 +202,15 @@ const JSON_FIELD = /("([^"\\]{1,100})"\s*:\s*")([^"\\]+)(?=")/g
 const XML_FIELD = /(<(?:\w{1,30}:)?([\w.-]{1,100})(?:\s[^<>]{0,300})?>)([^<>&"'\s]+)(?=<\/)/g
 
 /** The fields of a request that can hold named values. */
-export const REQUEST_TEXTS: readonly string[] = ['url', 'form', 'body', 'send', 'message']
+export const REQUEST_TEXTS: readonly string[] = ['url', 'form', 'body', 'send', 'message', 'socketio', 'heartbeat']
+/** Those of them that have such fields in turn. */
+const NESTED_TEXTS = new Map([
+  ['socketio', ['auth', 'emit']],
+  ['heartbeat', ['send', 'reply']],
+  ['reply', ['send']],
+])
 
-function mapRequest(request: Fields, replace: Replace): Fields {
+function mapRequest(request: Fields, replace: Replace, texts = REQUEST_TEXTS): Fields {
   const field: Replace = (value, name) => (isSecretField(name, String(value)) ? replace(value, name) : value)
   const inText = (text: string, pattern: RegExp): string =>
     text.replace(pattern, (_, start: string, name: string, value: string) => start + String(field(value, name)))
@@ -214,7 +220,8 @@ function mapRequest(request: Fields, replace: Replace): Fields {
       return objectsInList(value).map((one) =>
         'value' in one ? { ...one, value: field(one['value'], String(one['name'])) } : one,
       )
-    if (!REQUEST_TEXTS.includes(key)) return value
+    if (!texts.includes(key)) return value
+    if (isRecord(value) && NESTED_TEXTS.has(key)) return mapRequest(value, replace, NESTED_TEXTS.get(key))
     if (isRecord(value)) return mapNamed(value, isSecretName, field)
     return typeof value === 'string' ? [PARAMETER, JSON_FIELD, XML_FIELD].reduce(inText, value) : value
   })

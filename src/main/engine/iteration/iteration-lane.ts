@@ -80,8 +80,12 @@ export class IterationLane implements Lane {
 
   get idleUntil(): number | undefined {
     if (this.#thinking.size !== this.#active + this.#pausing || (this.leaving ?? 0) > 0) return undefined
-    for (const { inFlight, queued } of this.#flights.lanes) if (inFlight + queued > 0) return undefined
-    return this.#thinking.nextAt
+    let until = this.#thinking.nextAt
+    for (const { inFlight, queued, idleUntil = Infinity } of this.#flights.lanes) {
+      if (inFlight + queued > 0) return undefined
+      until = Math.min(until, idleUntil)
+    }
+    return until
   }
 
   get leaving(): number | undefined {

@@ -114,6 +114,10 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     return this.#open.size
   }
 
+  get idleUntil(): number {
+    return this.#heartbeats.nextAt
+  }
+
   send(dueAt: number, slot = 0): boolean {
     if (this.#isClosed) return false
     const flight = this.#parts.flights[slot]!
@@ -265,11 +269,13 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     const { requests } = this.#parts
     const { own, step, slot } = flight
     if (own === null || step === opener) return requests.openingFor(slot, opener)
+    const { headers } = requests.builtFor(flight)
+    const ofCode = own.headers.filter(([name, value]) => !headers.some((one) => one[0] === name && one[1] === value))
     flight.step = opener
     const built = requests.builtFor(flight)
     flight.step = step
-    const kept = built.headers.filter(([name]) => findHeader(own.headers, name.toLowerCase()) === undefined)
-    flight.own = { ...built, headers: [...own.headers, ...kept] }
+    const kept = built.headers.filter(([name]) => findHeader(ofCode, name.toLowerCase()) === undefined)
+    flight.own = { ...built, headers: [...kept, ...ofCode] }
     const request = requests.openingFor(slot, opener)
     flight.own = own
     return request

@@ -1,4 +1,6 @@
-import { stepsIn } from '../../../shared/task/steps/flow.ts'
+import { hasWord } from '../../../shared/task/code/code-mentions.ts'
+import { protocolOf } from '../../../shared/task/protocol.ts'
+import { blocksIn, isLoop, stepsIn } from '../../../shared/task/steps/flow.ts'
 import {
   expectationOf,
   isListenedTo,
@@ -94,21 +96,35 @@ function listenerOf(
     mayAccept: ({ body, isPong, ackId, event: name }) =>
       isPong !== true && ackId === undefined && (event ?? name) === name && (sought === null || isFound(sought, body)),
     isFixed: soughtFor === undefined,
-    takesEarlier: wantsAll && !stepsBefore(spec, step).some(mayCauseMessage),
+    takesEarlier: wantsAll && !mayWaitForEffect(spec, step),
     wantsAll,
   }
 }
 
-/** The steps that can precede a step in its iteration. */
+/** Whether a step may measure the effect of something in its iteration. That cannot have arrived in an earlier one. */
+function mayWaitForEffect(spec: StepsWorkload, step: number): boolean {
+  const [before, { after: _, ...own }] = [stepsBefore(spec, step), spec.steps[step]!]
+  const { code, flow } = spec
+  const onSockets = before.filter(({ request }) => protocolOf(request.url) === 'websocket')
+  return (
+    before.some(mayCauseMessage) ||
+    hasWord({ code, flow, steps: [...before, own], onlyReached: true }, 'sendRequest', 'axios') ||
+    onSockets.some((one) => hasWord({ code, steps: [one], onlyReached: true }, 'request.body'))
+  )
+}
+
+/** The steps that can precede a step in its iteration, also in an earlier round of a loop, or begin together with it. */
 function stepsBefore({ steps, flow, stepOrder }: StepsWorkload, step: number): StepSpec[] {
   if (stepOrder === 'weighted') return []
   if (flow === undefined) return steps.slice(0, step).filter(({ once }) => once === undefined)
-  const order = stepsIn(flow)
-  const earlier = order.slice(0, order.indexOf(steps[step]!.name))
-  return steps.filter(({ name }) => earlier.includes(name))
+  const [order, own] = [stepsIn(flow), steps[step]!.name]
+  const groups = blocksIn(flow)
+    .filter((block) => 'parallel' in block || 'repeat' in block || isLoop(block))
+    .map((block) => stepsIn([block]))
+  const earlier = [order.slice(0, order.lastIndexOf(own)), ...groups.filter((group) => group.includes(own))].flat()
+  return steps.filter(({ name }) => name !== own && earlier.includes(name))
 }
 
-/** A step that waits after such a one measures its effect, which cannot have arrived in an earlier iteration. */
 function mayCauseMessage({ request }: StepSpec): boolean {
   return sendsMessage(request) ? request.expect !== 'pong' : request.method !== 'GET' && request.method !== 'HEAD'
 }

@@ -7,14 +7,15 @@ import { closing } from '../../../support/closing.ts'
 import { until } from '../../../support/until.ts'
 
 /** One user whose iterations the test starts. The first of its WebSocket steps has `once: user`. */
-async function userWith(...requests: { send?: string; close?: true; expect?: string; path?: string }[]) {
+async function userWith(...requests: { path?: string; thinkTime?: string; [field: string]: unknown }[]) {
   const app = closing(await startChatApp())
   const messages: string[] = []
   app.answer = (socket, text) => (messages.push(text), socket.send(text))
   const spec = requireTaskSpec({
     load: { connections: 1, duration: '1m' },
-    steps: requests.map(({ path = '/', ...request }, i) => ({
+    steps: requests.map(({ path = '/', thinkTime, ...request }, i) => ({
       request: { url: app.wsUrl + path, ...request },
+      thinkTime,
       ...(i === 0 && { once: 'user' }),
     })),
   })
@@ -68,6 +69,12 @@ it('a user joins again after an iteration has closed its WebSocket', async () =>
   await iterate()
   await iterate()
   expect(messages).toEqual(['join', 'bye', 'join', 'bye'])
+})
+
+it('a thread whose users all pause is not idle beyond the next heartbeat', async () => {
+  const { lane, iterate } = await userWith({ heartbeat: { every: '1m' }, thinkTime: '2m' }, { send: 'say' })
+  await iterate(() => lane.idleUntil !== undefined)
+  expect(lane.idleUntil).toBeLessThan(performance.now() + 60_000)
 })
 
 it('a WebSocket whose reply times out is lost, and the wait counts as a gap', async () => {

@@ -69,6 +69,23 @@ describe('a step that waits for messages', () => {
     expect(await run({ steps }, 3)).toMatchObject({ failed: 0, unreadMessages: 3 })
   })
 
+  it.each([
+    ['beside it', { send: 'go' }, {}, [{ parallel: ['wait', 'cause'] }]],
+    ['of code', {}, { before: 'pm.request.body = "go"' }, ['cause', 'wait']],
+  ])('takes none for the effect of a send %s', async (_, message, code, flow) => {
+    let count = 0
+    const { url } = await serve((socket) =>
+      socket.on('message', () => [`{"n":${++count}}`, `{"n":${count}}`, 'sent'].forEach((one) => socket.send(one))),
+    )
+    const steps = [
+      { name: 'connect', once: 'user', request: { url } },
+      { name: 'wait', request: { url, expect: 'contains {"n"' }, checks: ['$.n == {{seq}}'] },
+      { name: 'cause', request: { url, expect: 'contains sent', ...message }, ...code },
+    ]
+    const result = await runCode({ steps, flow }, { iterations: 2 })
+    expect(result.steps.flatMap(({ failure }) => failure ?? [])).toEqual([])
+  })
+
   it('takes the events of Socket.IO in the same way, which may connect with variables', async () => {
     const app = closing(await startChatApp())
     app.io.on('connection', (socket) =>
@@ -170,6 +187,16 @@ describe('code', () => {
       ['/?a=1', 's0', undefined],
       ['/?a=1', 's3', undefined],
     ])
+  })
+
+  it('leaves a WebSocket the headers of its first step when a later one opens it again', async () => {
+    const { url, handshakes } = await serve()
+    const steps = [
+      { request: { url, headers: { 'User-Agent': 'own' }, send: 'a', close: true } },
+      { before: "pm.request.headers.upsert({ key: 'x-trace', value: '1' })", request: { url, send: 'b' } },
+    ]
+    await runCode({ steps })
+    expect(handshakes[1]!.headers).toMatchObject({ 'user-agent': 'own', 'x-trace': '1' })
   })
 
   it('sets the event of a Socket.IO step', async () => {

@@ -103,3 +103,16 @@ test.each(Object.keys(SECRET_FIELDS.transport))('%s is left out of a draft as it
   expect(leaks(draft.formWithoutSecrets(form))).toBe(false)
   expect(draft.withSecrets(draft.formWithoutSecrets(form), form)).toEqual(form)
 })
+
+test.each([
+  { heartbeat: { every: 1, send: `{"token":"${SECRET}"}` } },
+  { heartbeat: { reply: { to: 'contains ping', send: `{"token":"${SECRET}"}` } } },
+  { socketio: { auth: { token: SECRET } } },
+  { socketio: { emit: `["login",{"token":"${SECRET}"}]` } },
+])('a token in %j stays out of the file of a project, and of a draft', (fields) => {
+  const written = { load, steps: [{ request: { url: 'ws://127.0.0.1:9/', ...fields } }] }
+  const { task, secrets } = file.splitSecrets(written)
+  expect(JSON.stringify(task)).not.toContain(SECRET)
+  expect(requireTaskSpec({ ...task, env: secrets.env }).env).toEqual({ TOKEN: SECRET })
+  expect(JSON.stringify(draft.formWithoutSecrets(taskForm(requireTaskSpec(written))))).not.toContain(SECRET)
+})

@@ -43,6 +43,9 @@ export function loggedSteps(
         const isMessage = (other ?? step.request).message !== null && request.sentAt > 0 && request.opening === null
         request.method = isMessage ? null : (other ?? step.request).method
         if (other?.message === null) request.url = originText(other) + other.path
+        // A redirect may have led the WebSocket to another server.
+        else if (request.sentAt > 0 && flight.request?.message != null)
+          request.url = originText(flight.request, 'ws') + flight.path
         else if (request.sentAt > 0) request.url = origins[flight.step]! + flight.path
         else request.url = step.url || origins[flight.step]! + step.request.path
         if (other !== null || step.request.source !== undefined) request.secrets = secretsOf(flight)

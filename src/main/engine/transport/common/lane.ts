@@ -51,7 +51,7 @@ export interface Lane {
   readonly held?: number
   /** Number of virtual users that are pausing between iterations; undefined means none. */
   readonly pausing?: number
-  /** While all users pause and nothing is in flight: when the first pause ends. Until then, ticks may be rare. */
+  /** While all users pause and nothing is in flight: until when ticks may be rare, such as the end of a pause. */
   readonly idleUntil?: number | undefined
   /** Number of virtual users whose `once: leave` steps have not ended; undefined without such steps. */
   readonly leaving?: number | undefined

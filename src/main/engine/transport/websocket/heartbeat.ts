@@ -24,13 +24,16 @@ export interface BeatingRequest extends CompiledRequest {
 /** Its payload tells the pongs from those that steps wait for. */
 const PING_FRAME: Outgoing = { opcode: PING, payload: Buffer.from('heartbeat') }
 const pingFrame = (): Outgoing => PING_FRAME
+/** Of this many different heartbeats, the echo is still recognized. The server may never send one. */
+const MAX_AWAITED = 16
 
 /** The heartbeat of one WebSocket. */
 export class Heartbeat {
   readonly plan: HeartbeatPlan
   readonly #message: () => Outgoing
   readonly #reply: (() => Outgoing) | undefined
-  #last = PING_FRAME
+  /** The latest messages, whose echoes a slow server may still send. */
+  #awaited: Outgoing[] = []
   /** Further messages that look like an answer belong to steps. */
   #unanswered = 0
 
@@ -41,23 +44,29 @@ export class Heartbeat {
     this.#reply = plan.reply?.messageFor(n)
   }
 
-  /** Takes the place of an earlier one, whose answers may still come. */
-  follow(earlier: Heartbeat): void {
-    this.#last = earlier.#last
-    this.#unanswered = earlier.#unanswered
+  /** Takes the place of an earlier one, whose answers may still come. @param earlier null if its WebSocket had none. */
+  follow(earlier: Heartbeat | null): void {
+    this.#awaited = earlier === null ? [] : earlier.#awaited
+    this.#unanswered = earlier === null ? 0 : earlier.#unanswered
   }
 
   next(): Outgoing {
-    this.#unanswered++
-    return (this.#last = this.#message())
+    const [message, awaited] = [this.#message(), this.#awaited]
+    if (this.#unanswered++ === 0 || this.plan.answer !== 'echo') awaited.length = 0
+    if (message !== awaited.at(-1) && awaited.push(message) > MAX_AWAITED) awaited.shift()
+    return message
   }
 
   /** Returns whether the message answers a heartbeat, which then counts as answered. */
   takeAnswer(message: Incoming): boolean {
     const [{ body }, isPong] = [message, message.isPong === true]
-    if (this.#unanswered === 0 || isPong !== (this.#last === PING_FRAME)) return false
+    if (this.#unanswered === 0) return false
     const { answer } = this.plan
-    const isAnswer = isPong || answer === 'echo' ? body.equals(this.#last.payload) : isFound(answer, body)
+    const isAnswer = this.#awaited.some(
+      (sent) =>
+        isPong === (sent === PING_FRAME) &&
+        (isPong || answer === 'echo' ? body.equals(sent.payload) : isFound(answer, body)),
+    )
     if (isAnswer) this.#unanswered--
     return isAnswer
   }
@@ -72,6 +81,10 @@ export class Heartbeat {
 export class HeartbeatClock<Socket extends { beat(): void }> {
   /** By interval, so that each map is in the order of its times. */
   readonly #dueAt = new Map<number, Map<Socket, number>>()
+
+  get nextAt(): number {
+    return Math.min(...this.#dueAt.values().map((times) => times.values().next().value ?? Infinity))
+  }
 
   /** A WebSocket that already has this interval keeps its time. */
   set(socket: Socket, everyMs: number, now: number): void {

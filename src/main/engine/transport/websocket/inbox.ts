@@ -38,8 +38,8 @@ export class Inbox {
   readonly #tests: (MessageTest | undefined)[] = []
   #entries: Entry[] = []
   #bytes = 0
-  /** The last wait has timed out, so a message from before the next iteration may be its late one. */
-  #isLate = false
+  /** By listener: its last wait has timed out, so a message from before the next iteration may be its late one. */
+  readonly #isLate: boolean[] = []
 
   constructor(listeners: readonly Listener[], owner: InboxOwner) {
     this.#listeners = listeners
@@ -58,9 +58,12 @@ export class Inbox {
 
   /** Removes and returns the oldest message for a step. @param since when its iteration was due. */
   take(listener: Listener, accepts: MessageTest, since: number): Incoming | null {
-    this.#tests[this.#listeners.indexOf(listener)] = accepts
-    if (this.#isLate) this.#keepOnly(({ message, at }) => at >= since || !accepts(message))
-    this.#isLate = false
+    const place = this.#listeners.indexOf(listener)
+    this.#tests[place] = accepts
+    if (this.#isLate[place] === true) {
+      this.#isLate[place] = false
+      this.#keepOnly(({ message, at }) => at >= since || !accepts(message))
+    }
     const index = this.#entries.findIndex(
       ({ message, at }) => (listener.takesEarlier || at >= since) && accepts(message),
     )
@@ -70,8 +73,8 @@ export class Inbox {
     return message
   }
 
-  waitTimedOut(): void {
-    this.#isLate = true
+  waitTimedOut(listener: Listener): void {
+    this.#isLate[this.#listeners.indexOf(listener)] = true
   }
 
   iterationEnded(): void {

@@ -148,7 +148,7 @@ export class UserSocket<T extends Exchange> {
     this.#exchanges.delete(exchange)
     if (!hasStarted || exchange.accepts === null || exchange.message?.opcode === PING) return hasStarted
     this.#holder?.missed(now)
-    if (exchange.message === null) this.inbox?.waitTimedOut()
+    if (exchange.message === null && exchange.listener !== null) this.inbox!.waitTimedOut(exchange.listener)
     return true
   }
 
@@ -158,7 +158,7 @@ export class UserSocket<T extends Exchange> {
   }
 
   setHeartbeat(heartbeat: Heartbeat): void {
-    if (this.heartbeat !== null) heartbeat.follow(this.heartbeat)
+    heartbeat.follow(this.heartbeat)
     this.heartbeat = heartbeat
   }
 

@@ -12,6 +12,7 @@ import { summarize } from '../../../../../src/shared/results/verdict/summarize.t
 import { requireTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
 import { taskLoad } from '../../../../../src/shared/task/workload/task-load.ts'
 import { sample } from '../../../../shared/samples.ts'
+import { startChatApp } from '../../../../support/chat-app.ts'
 import { closing, portOf } from '../../../../support/closing.ts'
 
 /** Answers with the status that the path begins with, and with what it was sent. `/reset` gets no response. */
@@ -177,6 +178,18 @@ test('requests of code are counted as the server counts them, in a row of their 
     ['b', 'GET', `${shop.url}/`],
   ])
   expect(summary.tracing.slowest).toContainEqual(expect.objectContaining({ method: 'PUT', url: `${shop.url}/201` }))
+})
+
+test('the request log names the server to which a WebSocket was redirected', async () => {
+  const url = `${closing(await startChatApp()).wsUrl}/feed`
+  const front = createServer((_, response) => response.writeHead(307, { location: url }).end())
+  const first = `ws://127.0.0.1:${await portOf(closing(front))}/old`
+  const steps = [
+    { request: { url: first }, before: 'pm.info' },
+    { request: { url: first, send: 'hi', expect: 'none' } },
+  ]
+  const { requestLog } = await record({ steps, transport: { follow: true } })
+  expect(requestLog.map((line) => line.url)).toEqual([first, url, url])
 })
 
 test('the request log and the error sample show a changed request whose test fails later', async () => {

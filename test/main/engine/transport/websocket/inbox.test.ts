@@ -1,13 +1,16 @@
 import { expect, it } from 'vitest'
-import { HeartbeatClock } from '../../../../../src/main/engine/transport/websocket/heartbeat.ts'
+import { Heartbeat, HeartbeatClock } from '../../../../../src/main/engine/transport/websocket/heartbeat.ts'
 import { Inbox, type Listener } from '../../../../../src/main/engine/transport/websocket/inbox.ts'
 
 function inboxOf(own: Partial<Listener> = {}) {
   const listener = { mayAccept: () => true, isFixed: true, takesEarlier: true, wantsAll: true, ...own }
+  const other = { ...listener, mayAccept: () => false }
   const counts = { unread: 0 }
-  const inbox = new Inbox([listener], { extraReply: () => {}, unread: () => counts.unread++ })
+  const inbox = new Inbox([listener, other], { extraReply: () => {}, unread: () => counts.unread++ })
   return {
     inbox,
+    listener,
+    other,
     counts,
     add: (text: string, at = 0) => inbox.add({ body: Buffer.from(text) }, at, false),
     take: (since: number, text = '') => inbox.take(listener, ({ body }) => body.includes(text), since)?.body.toString(),
@@ -21,9 +24,10 @@ it('an inbox counts the messages that it has no room for, and keeps only those t
 })
 
 it('an inbox does not give the late message of a wait to the next iteration', () => {
-  const { inbox, add, take, counts } = inboxOf()
-  inbox.waitTimedOut()
+  const { inbox, listener, other, add, take, counts } = inboxOf()
+  inbox.waitTimedOut(listener)
   add('late', 1)
+  inbox.take(other, other.mayAccept, 2)
   add('own', 3)
   expect([take(2), counts.unread]).toEqual(['own', 1])
 })
@@ -34,6 +38,17 @@ it('an inbox counts only the messages that match the values of a step', () => {
   take(0, 'ann')
   inbox.clear()
   expect(counts.unread).toBe(1)
+})
+
+it('a heartbeat knows the echoes of a slow server, but expects none on a new WebSocket', () => {
+  let count = 0
+  const messageFor = () => () => ({ opcode: 1, payload: Buffer.from(`beat ${++count}`) })
+  const heartbeat = new Heartbeat({ everyMs: 100, messageFor, answer: 'echo', reply: null }, 1)
+  const [first, second, third] = [1, 2, 3].map(() => ({ body: heartbeat.next().payload }))
+  const messages = [first!, { body: Buffer.from('news') }, second!]
+  expect(messages.map((one) => heartbeat.takeAnswer(one))).toEqual([true, false, true])
+  heartbeat.follow(null)
+  expect(heartbeat.takeAnswer(third!)).toBe(false)
 })
 
 it('heartbeats keep their interval despite late ticks, and do not pile up in a stall', () => {
