@@ -21,6 +21,7 @@ import { missingAccounts } from '../task/scenarios/user-numbers.ts'
 import { connectedUsers, type ConnectedUsers } from './connected-users.ts'
 import { scenarioNames, stepsInTask } from '../task/parts.ts'
 import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
+import type { Workload } from '../task/workload.ts'
 import type { LevelRange } from './level-search.ts'
 import { peakOf, scaledLimit } from '../task/load/scaled-load.ts'
 import { scaledLimits } from '../task/variants/scale.ts'
@@ -42,7 +43,7 @@ export class LevelLoads {
   /** Some visits may never end. */
   readonly mayStay: boolean
   readonly #plan: SearchPlan
-  readonly #workloads: { name: string; spec: TaskSpec }[]
+  readonly #workloads: { name: string; spec: Workload }[]
   /** By scenario: the mean time from the start of a visit to that of the next one, and the length of long visits, ms. */
   readonly #visits: { meanMs: number; longMs: number; isKnown: boolean }[]
   /** How long slow responses have taken of late, ms. Null until the first request has ended. */
@@ -237,7 +238,7 @@ export class LevelLoads {
 }
 
 /** Goodput says how long users may wait only where a check does. */
-function hasTimedCheck(spec: TaskSpec, step: string): boolean {
+function hasTimedCheck(spec: Workload, step: string): boolean {
   const own = stepTasks(spec)[spec.steps?.findIndex(({ name }) => name === step) ?? -1]
   return own !== undefined && checksOf(own).some(limitsWait)
 }

@@ -114,7 +114,7 @@ export function figuresOf(
     throughput: roundedRate((1000 * successes) / run.durationMs, rate.shownPer ?? shownPer),
     ...(summary.stream?.held && { connections: summary.stream.held.mostOpen }),
     ...(goodput !== undefined && { goodput: { perSecond: goodput.perSecond, share: goodput.share } }),
-    responses: answersIn(summary),
+    responses: endedWithoutResponse(summary) ? 0 : answersIn(summary),
     ...(stream?.firstText !== undefined && { model: modelFigures(stream) }),
     p50: responseTime.p50,
     p95: responseTime.p95,

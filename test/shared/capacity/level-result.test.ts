@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { reachedLimit } from '../../../src/shared/capacity/level-result.ts'
+import { figuresOf, reachedLimit } from '../../../src/shared/capacity/level-result.ts'
 import { spec, times } from '../samples.ts'
 import { ScenarioRun } from '../scenario-run.ts'
 
@@ -9,4 +9,12 @@ test.each(['errors<1%', 'stopped<1%'])('a level that misses %s only by exception
   const each = () => ({ response: times(100, 5000), errors })
   const summary = new ScenarioRun({ shop: { load: task.load, request: task.request, each } }, [goal]).until(5).end()
   expect(reachedLimit({ summary, limits: [] }, task)).toBe('script')
+})
+
+test('a level whose connections are all refused has no responses', () => {
+  const { load, request } = spec({ rate: 10, duration: '5s' })
+  const errors = [{ kind: 'refused' as const, status: 0, message: 'refused', count: 10 }]
+  const each = () => ({ response: times(10, 5000), requests: 0, errors })
+  const summary = new ScenarioRun({ shop: { load, request, each } }, []).until(5).end()
+  expect(figuresOf(summary, {}).responses).toBe(0)
 })

@@ -176,7 +176,7 @@ export function limitsWait(check: Check): boolean {
   if (check.subject === 'duration') return check.operator.startsWith('<')
   if (check.subject !== 'stream') return false
   if (check.figure === 'tokensPerSecond') return check.operator.startsWith('>')
-  return ANSWER_TIMES.some((name) => name === check.figure) && check.operator.startsWith('<')
+  return isAnswerTime(check.figure) && check.operator.startsWith('<')
 }
 
 /** The default check of the protocol. Null if a check names the statuses that it accepts, and for TCP, which has none. */
