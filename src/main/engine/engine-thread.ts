@@ -243,7 +243,7 @@ async function laneForRequest(
 ): Promise<RecordedLane> {
   const values = requestValues(spec, seed, data)
   const request = compileRequest(spec, { ...values, token: () => tokens[0]! })
-  const checks = new Checks(checksOf(spec), undefined, values, isRpcCall(spec.request))
+  const checks = new Checks(checksOf(spec), undefined, values, isRpcCall(spec.request, spec))
   const recorded = {
     checks,
     method: request.method,

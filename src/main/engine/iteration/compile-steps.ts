@@ -334,7 +334,7 @@ function compileEachStep(
     }
     const { request, text, checks, extractors, embedded } = inStep(i, () => ({
       ...compile([]),
-      checks: new Checks(checksOf(task), json, values, isRpcCall(task.request)),
+      checks: new Checks(checksOf(task), json, values, isRpcCall(task.request, spec)),
       extractors: compileExtractors(step.extract ?? {}, 'extract', json, own, values),
       embedded: embeddedFilesOf(step),
     }))

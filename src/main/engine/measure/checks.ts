@@ -69,7 +69,7 @@ export class Checks {
   /**
    * @param json may be shared with other code that reads the same bodies, if that code runs after {@link judge}.
    * @param sources of variables. Without them, all texts are taken as they are.
-   * @param isRpc the request is a call of JSON-RPC, so an error in its response fails it.
+   * @param isRpc the request may be a call of JSON-RPC, so an error in its response fails it.
    */
   constructor(checks: readonly Check[], json = new JsonReader(), sources?: ValueSources, isRpc = false) {
     this.#json = json
@@ -111,7 +111,7 @@ export class Checks {
     const kinds = this.#rpcErrors
     if (kinds === null || body === null || status >= 300 || this.refusesStatus(status)) return null
     // Most responses need not be parsed.
-    if (!body.includes('rror"')) return null
+    if (!body.includes('rror"') || !body.includes('"jsonrpc"')) return null
     // A server of MCP may answer any call with events.
     const messages = [body, ...eventsIn(body)].flatMap((text) => parsed(text.toString('utf8')) ?? [])
     return rpcErrorIn(messages, kinds)

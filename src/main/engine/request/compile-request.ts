@@ -150,6 +150,7 @@ function streamOf(spec: Workload, sources: ValueSources): Pick<CompiledRequest, 
     mode,
     expect: parsed.expectation,
     rpcErrors: failingRpcErrors(checksOf(spec)),
+    ...(/"stream"\s*:\s*true/.test(request.body ?? '') && { asksForStream: true }),
     ...(request.hold !== undefined && { isHeld: true }),
   }
   return { stream: withStreamValues(plan, sources) }

@@ -172,7 +172,7 @@ async function attempt(
   const values = requestValues(spec, randomInt(2 ** 32), data)
   const request = compileRequest(spec, { ...values, token: () => token })
   const choice = await decideLane(spec, request)
-  const checks = new Checks(checksOf(spec), undefined, values, isRpcCall(spec.request))
+  const checks = new Checks(checksOf(spec), undefined, values, isRpcCall(spec.request, spec))
   const phases: Pick<Timings, 'dnsMs' | 'connectMs' | 'tlsMs'> = { dnsMs: null, connectMs: null, tlsMs: null }
   const options = { ...optionsOf(spec, checks), tracer: tracerOf(spec), mayStillReach }
   let sent: TryResult['sent']

@@ -152,6 +152,8 @@ export const lanes = {
   'rpcFailure.error': 'JSON-RPC error {reason}',
   'rpcFailure.tool': 'the tool has failed: {reason}',
   'streamFailure.unfinished': 'the stream ended before the model had finished its answer',
+  'streamFailure.page': 'the server sent a page instead of events',
+  'streamFailure.none': 'the server sent neither events nor an answer',
   'streamFailure.endless': '{problem}. If the stream is endless, add hold: end or hold: 30s',
   'streamFailure.endedWhileHeld': 'the server ended the stream',
   'streamFailure.ended': 'the stream ended before the expected data arrived',

@@ -145,6 +145,8 @@ export const lanes: Record<keyof typeof english, string> = {
   'rpcFailure.error': 'JSON-RPC 错误 {reason}',
   'rpcFailure.tool': '工具调用失败：{reason}',
   'streamFailure.unfinished': '流在模型完成回答之前结束',
+  'streamFailure.page': '服务器发送的是网页，而不是事件',
+  'streamFailure.none': '服务器既未发送事件，也未发送回答',
   'streamFailure.endless': '{problem}。如果这个流不会结束，请添加 hold: end 或 hold: 30s',
   'streamFailure.endedWhileHeld': '服务器结束了流',
   'streamFailure.ended': '流在满足期望之前结束',

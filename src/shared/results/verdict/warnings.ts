@@ -225,7 +225,7 @@ export function unmeasuredThresholds(thresholds: readonly JudgedThreshold[]): Me
 
 /** By default, streams count as successful as soon as they end, even if they delivered nothing. */
 function emptyStreams({ spec, results: { stream, ledger } }: WorkloadInput): Message | null {
-  if (stream?.chunks !== 0 || ledger.completed === ledger.failed) return null
+  if (stream?.chunks !== 0 || stream.firstText !== undefined || ledger.completed === ledger.failed) return null
   const ending = (spec.steps ?? [spec]).map(({ request }) => request).filter(({ hold }) => hold === undefined)
   const mode = ending.find((request) => request.stream !== undefined)?.stream
   // Held connections have their own warning.

@@ -1,4 +1,6 @@
+import { hasStepCode } from '../code.ts'
 import type { RequestSpec } from '../task.ts'
+import type { Workload } from '../workload.ts'
 import { formatJsonPath } from './json-path.ts'
 import type { Check } from './check.ts'
 
@@ -7,10 +9,19 @@ export const RPC_ERRORS = ['error', 'isError'] as const
 
 export type RpcError = (typeof RPC_ERRORS)[number]
 
-/** Whether the request is a call of JSON-RPC whose response is read as a whole. Streams look at each of their events. */
-export function isRpcCall({ body, send, stream }: RequestSpec): boolean {
-  return stream === undefined && /"jsonrpc"\s*:/.test(body ?? send ?? '')
+/**
+ * Whether the request may be a call of JSON-RPC whose response is read as a whole. Streams look at each of their events.
+ * @param task has the code and the values that can make the message.
+ */
+export function isRpcCall({ body, send, stream }: RequestSpec, task?: Workload): boolean {
+  if (stream !== undefined) return false
+  const message = body ?? send ?? ''
+  if (/"jsonrpc"\s*:/.test(message)) return true
+  if (task === undefined || !(hasStepCode(task) || message.trimStart().startsWith('{{'))) return false
+  return mentions.getOrInsertComputed(task, () => JSON.stringify(task).includes('jsonrpc'))
 }
+
+const mentions = new WeakMap<Workload, boolean>()
 
 /** The kinds of errors that fail a request. A check that names one decides about it, as it does for a status. */
 export function failingRpcErrors(checks: readonly Check[]): RpcError[] {

@@ -75,7 +75,7 @@ export function searchPlan(task: TaskSpec, by: SearchBy = defaultTerms(task)): S
       ...rest,
       ...(pacing !== undefined && !hasScenarios(task) && { pacing }),
       thresholds: [
-        ...capacityThresholds(task.thresholds, hasRate, workloads.some(mayFailBetweenSteps)),
+        ...capacityThresholds(task.thresholds, hasRate, errorsBesideGoodput(workloads)),
         ...limitOfLosses(task),
       ],
     },
@@ -129,12 +129,12 @@ function loadAtRate({ connections, arrivals, maxInFlight, userPool, shownPer }: 
 
 /**
  * The thresholds of a search. Adds limits for errors and for the achieved rate, unless the task has its own.
- * @param failsBetweenSteps an iteration can fail although all its requests are good.
+ * @param besideGoodput the limit of errors for a task that has one of goodput.
  */
 export function capacityThresholds(
   expressions: readonly string[],
   hasRate = true,
-  failsBetweenSteps = false,
+  besideGoodput: readonly string[] = [],
 ): string[] {
   const thresholds = loadLimits(expressions, hasRate)
   const has = (name: 'errors' | 'goodput' | 'rate'): boolean =>
@@ -142,11 +142,18 @@ export function capacityThresholds(
   return [
     ...thresholds.map(formatThreshold),
     // A request that misses a check is an error too, so a limit of errors would overrule that of goodput.
-    ...(has('errors') || (has('goodput') && !failsBetweenSteps) ? [] : ['errors<1%']),
+    ...(has('errors') ? [] : has('goodput') ? besideGoodput : ['errors<1%']),
     ...(has('rate') || !hasRate ? [] : ['rate>=95%']),
   ]
 }
 
+/** Goodput counts requests, so the good steps of an iteration could hide one that always fails. */
+function errorsBesideGoodput(workloads: readonly TaskSpec[]): string[] {
+  if (workloads.some(mayFailBetweenSteps)) return ['errors<1%']
+  return workloads.some(({ steps, script }) => (steps ?? script) !== undefined) ? ['errors<50%'] : []
+}
+
+/** Whether an iteration can fail although all its requests are good. */
 function mayFailBetweenSteps({ flow }: TaskSpec): boolean {
   return blocksIn(flow).some((block) => ['until', 'while', 'take', 'code'].some((kind) => kind in block))
 }

@@ -122,7 +122,7 @@ function knownMetrics(): string[] {
     ...names('time').flatMap((name) => (name === 'response' ? [] : `${name}.p99`)),
     ...names('share'),
     ...names('count'),
-    ...knownOfStreams().slice(0, 1),
+    ...knownOfStreams(),
   ]
 }
 

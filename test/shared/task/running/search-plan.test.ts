@@ -52,9 +52,9 @@ test('times, speeds and the share of goodput limit a search, and that share repl
 })
 
 test.each([
-  [{ repeat: 3, do: ['list'] }, []],
+  [{ repeat: 3, do: ['list'] }, ['errors<50%']],
   [{ until: 'step.state == "done"', do: ['list'] }, ['errors<1%']],
-])('goodput replaces the limit of errors unless an iteration can fail without a request: %j', (block, added) => {
+])('goodput loosens the limit of errors unless an iteration can fail without a request: %j', (block, added) => {
   const task = { steps: [{ ...steps[0], extract: { state: '$.state' } }], flow: [block], thresholds: ['goodput>90%'] }
   const { spec } = searchPlan(requireTaskSpec({ ...task, load: { users: 1, duration } }), 'users')
   expect(spec.thresholds).toEqual(['goodput>90%', ...added])

@@ -90,6 +90,8 @@ export interface StreamPlan {
   expect: Expectation
   /** It stays open after the expected content. */
   isHeld?: true
+  /** Its body has `"stream": true`, as for a language model. A response with neither events nor an answer then fails. */
+  asksForStream?: true
   /** The errors of JSON-RPC that fail it; by default all. */
   rpcErrors?: readonly RpcError[]
   /** The compiled expression of `matches`. */

@@ -2,15 +2,16 @@ import { MAX_DATA_BYTES } from './event-parser.ts'
 
 const LF = 10
 const SPACE = 32
+const OPEN_TAG = 60
 const OPEN_ARRAY = 91
 const OPEN_OBJECT = 123
 const CLOSE_OBJECT = 125
 
-/** Whether a response begins like JSON; null if these bytes are only white space. */
-export function beginsJson(bytes: Uint8Array, start: number, end: number): boolean | null {
-  for (let at = start; at < end; at++)
-    if (bytes[at]! > SPACE) return bytes[at] === OPEN_OBJECT || bytes[at] === OPEN_ARRAY
-  return null
+/** What a response begins like; null if these bytes are only white space. */
+export function beginningOf(bytes: Uint8Array, start: number, end: number): 'json' | 'page' | 'other' | null {
+  const byte = bytes.subarray(start, end).find((one) => one > SPACE)
+  if (byte === undefined) return null
+  return byte === OPEN_OBJECT || byte === OPEN_ARRAY ? 'json' : byte === OPEN_TAG ? 'page' : 'other'
 }
 
 /** Finds the objects of a response that has one per line. If its first line is no whole object, it is one document. */

@@ -8,7 +8,7 @@ import type { LaneSink } from '../common/lane.ts'
 import { DelimiterFinder, INCOMPLETE } from '../common/pattern.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
 import { EventParser, MAX_NAME_BYTES } from './event-parser.ts'
-import { beginsJson, JsonLines } from './json-lines.ts'
+import { beginningOf, JsonLines } from './json-lines.ts'
 import { ModelEvents } from './model-events.ts'
 
 export type StreamSink = Pick<LaneSink, 'streamCounters' | 'holderFor' | 'firstSentAt'>
@@ -117,6 +117,8 @@ class StreamedResponse {
   #isSatisfied = false
   #isFinished = false
   #hasHead = false
+  /** HTML has come in place of events, such as a login page. */
+  #isPage = false
   /** An event was too large to be read to its end, where it may say that the answer is finished. */
   #hasLongEvent = false
   #pieces = 0
@@ -152,7 +154,7 @@ class StreamedResponse {
     this.#now = now
     this.#bytes += end - start
     if (mode === 'chunks' && begins) this.#piece()
-    if (this.#parser === undefined) this.#parser = this.#parserFor(beginsJson(bytes, start, end))
+    if (this.#parser === undefined) this.#parser = this.#parserFor(beginningOf(bytes, start, end))
     if (isHeld) return this.#count(bytes, start, end)
     this.#parser?.push(bytes, start, end)
     if (this.#finder !== null && this.#finder.find(bytes, start, end) !== INCOMPLETE) this.#isSatisfied = true
@@ -176,9 +178,10 @@ class StreamedResponse {
   }
 
   /** A server may send an error, or its whole answer, as JSON in place of events. */
-  #parserFor(isJson: boolean | null): EventParser | JsonLines | null | undefined {
-    if (isJson === null) return undefined
-    if (isJson) return new JsonLines((json) => this.#inspect(json, ''))
+  #parserFor(beginning: ReturnType<typeof beginningOf>): EventParser | JsonLines | null | undefined {
+    if (beginning === null) return undefined
+    this.#isPage = beginning === 'page' && this.#plan.mode === 'sse'
+    if (beginning === 'json') return new JsonLines((json) => this.#inspect(json, ''))
     return this.#plan.mode === 'sse' ? new EventParser((data, name, isCut) => this.#event(data, name, isCut)) : null
   }
 
@@ -198,6 +201,8 @@ class StreamedResponse {
     const last = this.#parser instanceof EventParser ? this.#parser.pending : null
     if (last !== null) this.#inspect(last.data, last.name)
     if (needsWholeAnswer) this.#needWholeAnswer()
+    if (needsWholeAnswer && this.#pieces === 0 && !this.model.isKnown && (this.#isPage || this.#plan.asksForStream))
+      this.failure ??= { kind: 'eof', message: msg(this.#isPage ? 'streamFailure.page' : 'streamFailure.none') }
     if (this.failure === null) this.model.record()
   }
 

@@ -8,6 +8,7 @@ import { checksOf } from '../../../../../src/shared/task/expressions/check.ts'
 import { isRpcCall } from '../../../../../src/shared/task/expressions/json-rpc.ts'
 import { requireTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
 import { serve } from '../../../../support/answering-server.ts'
+import { runCode } from '../../../../support/code-run.ts'
 import { runFlow } from '../../../../support/flow-run.ts'
 
 const sse = (...events: unknown[]): string =>
@@ -74,6 +75,16 @@ test.for([
   expect(outcomeOf(body, { expect: expected })).toBe(outcome)
 })
 
+test.for([
+  ['\n<!doctype html><title>Sign in</title>', '{}', 'the server sent a page instead of events'],
+  ['{"detail":"try later"}', '{"stream": true}', 'the server sent neither events nor an answer'],
+  ['', '{"stream":true}', 'the server sent neither events nor an answer'],
+  ['{"choices":[{"message":{"content":"Hi"}}],"usage":{"completion_tokens":1}}', '{"stream":true}', null],
+  ['', '{}', null],
+])('the response %j to the body %s: %s', ([response, body, failure]) => {
+  expect(outcomeOf(response, { body })).toBe(failure)
+})
+
 describe('JSON-RPC', () => {
   const body = '{"jsonrpc":"2.0","id":1,"method":"tools/call"}'
   const error = { jsonrpc: '2.0', id: 1, error: { code: -32602, message: 'Unknown tool' } }
@@ -117,6 +128,19 @@ describe('JSON-RPC', () => {
       expect((await runFlow(task)).aggregate.errors()).toMatchObject([{ kind: 'check', message }])
       expect(await tryOnce(requireTaskSpec(task))).toMatchObject({ ok: false, error: { message } })
     }
+  })
+
+  test.for([
+    {
+      steps: [
+        { name: 'call', request: { body: '{}' }, before: `pm.request.body = JSON.stringify({ jsonrpc: '2.0' })` },
+      ],
+    },
+    { steps: [{ name: 'call', request: { body: '{{step.call}}' } }], flow: [{ set: 'call', value: body }, 'call'] },
+  ])('fails a call that code or a value makes: %j', async ({ steps: [step], flow }) => {
+    const { url } = await serve(JSON.stringify(error))
+    const { steps } = await runCode({ steps: [{ ...step, request: { ...step.request, url } }], ...(flow && { flow }) })
+    expect(steps.map(({ failure }) => failure)).toEqual(['JSON-RPC error -32602 Unknown tool'])
   })
 
   test('the responses to other requests are not read', () => {
