@@ -4,7 +4,7 @@ import { isClosed } from '../load/load.ts'
 import { withoutStartTime } from '../load/script-load.ts'
 import { workloadsIn } from '../scenarios/scenarios.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
-import { blocksIn } from '../steps/flow.ts'
+import { hasCode } from '../code.ts'
 import { mapLimits } from '../steps/rate-limits.ts'
 import { metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
@@ -75,7 +75,7 @@ export function searchPlan(task: TaskSpec, by: SearchBy = defaultTerms(task)): S
       ...rest,
       ...(pacing !== undefined && !hasScenarios(task) && { pacing }),
       thresholds: [
-        ...capacityThresholds(task.thresholds, hasRate, errorsBesideGoodput(workloads)),
+        ...capacityThresholds(task.thresholds, hasRate, workloads.every(sendsOneRequest)),
         ...limitOfLosses(task),
       ],
     },
@@ -129,33 +129,25 @@ function loadAtRate({ connections, arrivals, maxInFlight, userPool, shownPer }: 
 
 /**
  * The thresholds of a search. Adds limits for errors and for the achieved rate, unless the task has its own.
- * @param besideGoodput the limit of errors for a task that has one of goodput.
+ * @param hasSingleRequests each iteration is one request.
  */
-export function capacityThresholds(
-  expressions: readonly string[],
-  hasRate = true,
-  besideGoodput: readonly string[] = [],
-): string[] {
+export function capacityThresholds(expressions: readonly string[], hasRate = true, hasSingleRequests = true): string[] {
   const thresholds = loadLimits(expressions, hasRate)
   const has = (name: 'errors' | 'goodput' | 'rate'): boolean =>
     thresholds.some(({ metric, step }) => metric === name && step === undefined)
   return [
     ...thresholds.map(formatThreshold),
-    // A request that misses a check is an error too, so a limit of errors would overrule that of goodput.
-    ...(has('errors') ? [] : has('goodput') ? besideGoodput : ['errors<1%']),
+    // The share of goodput then limits the same failures. Otherwise good requests would hide the iterations that fail.
+    ...(has('errors') || (has('goodput') && hasSingleRequests) ? [] : ['errors<1%']),
     ...(has('rate') || !hasRate ? [] : ['rate>=95%']),
   ]
 }
 
-/** Goodput counts requests, so the good steps of an iteration could hide one that always fails. */
-function errorsBesideGoodput(workloads: readonly TaskSpec[]): string[] {
-  if (workloads.some(mayFailBetweenSteps)) return ['errors<1%']
-  return workloads.some(({ steps, script }) => (steps ?? script) !== undefined) ? ['errors<50%'] : []
-}
-
-/** Whether an iteration can fail although all its requests are good. */
-function mayFailBetweenSteps({ flow }: TaskSpec): boolean {
-  return blocksIn(flow).some((block) => ['until', 'while', 'take', 'code'].some((kind) => kind in block))
+/** Whether an iteration is one request, apart from logging in and out. */
+function sendsOneRequest(spec: TaskSpec): boolean {
+  const steps = spec.steps?.filter(({ once }) => once === undefined) ?? []
+  if (hasCode(spec) || spec.flow !== undefined || steps.some(({ embedded }) => embedded !== undefined)) return false
+  return steps.length <= 1 || spec.stepOrder === 'weighted'
 }
 
 /** Losses are a small share of the errors if users also make many visits. */

@@ -51,11 +51,18 @@ test('times, speeds and the share of goodput limit a search, and that share repl
   expect(capacityThresholds(['goodput>=20/s'], false)).toEqual(['errors<1%'])
 })
 
+const other = { name: 'other', request }
+
 test.each([
-  [{ repeat: 3, do: ['list'] }, ['errors<50%']],
-  [{ until: 'step.state == "done"', do: ['list'] }, ['errors<1%']],
-])('goodput loosens the limit of errors unless an iteration can fail without a request: %j', (block, added) => {
-  const task = { steps: [{ ...steps[0], extract: { state: '$.state' } }], flow: [block], thresholds: ['goodput>90%'] }
+  [{ request }, []],
+  [{ steps: [{ ...other, once: 'user' }, ...steps] }, []],
+  [{ steps: [other, ...steps], stepOrder: 'weighted' }, []],
+  [{ steps: [other, ...steps] }, ['errors<1%']],
+  [{ steps, flow: [{ repeat: 3, do: ['list'] }] }, ['errors<1%']],
+  [{ steps: [{ ...other, embedded: true }] }, ['errors<1%']],
+  [{ steps: [{ ...other, after: 'pm.sendRequest("http://a/")' }] }, ['errors<1%']],
+])('goodput replaces the limit of errors only if a visit is one request: %j', (parts, added) => {
+  const task = { ...parts, thresholds: ['goodput>90%'] }
   const { spec } = searchPlan(requireTaskSpec({ ...task, load: { users: 1, duration } }), 'users')
   expect(spec.thresholds).toEqual(['goodput>90%', ...added])
 })
