@@ -122,6 +122,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     if (this.#isClosed) return false
     const flight = this.#parts.flights[slot]!
     const plan = this.#plans.get(flight.step)!
+    this.#parts.requests.enter(flight)
     try {
       this.#begin(flight, plan, dueAt)
     } catch (error) {
@@ -156,7 +157,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     this.#heartbeats.tick(now)
     if (now - this.#pingsCheckedAt < PING_CHECK_MS) return
     this.#pingsCheckedAt = now
-    for (const socket of this.#open) socket.checkPings(now)
+    for (const socket of this.#open) socket.checkPings(now, this.#options.timeoutMs)
   }
 
   cancel(): void {
@@ -209,7 +210,6 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
   #begin(flight: Flight, plan: SocketPlan, dueAt: number): void {
     const { requests } = this.#parts
     const { payload, binary } = plan.message
-    requests.enter(flight)
     const content = flight.own?.message ?? { payload: payload && requests.payloadFor(flight.slot), binary }
     const heartbeat = plan.heartbeat && new Heartbeat(plan.heartbeat, flight.n)
     const socket = this.#socketFor(flight, plan)
@@ -302,9 +302,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
   }
 
   #exchangeOf(flight: Flight, plan: SocketPlan, socket: StepSocket, dueAt: number, content: Content): StepExchange {
-    const { requests } = this.#parts
     const { slot, n } = flight
-    requests.enter(flight)
     const { payload, binary } = content
     const join = this.#joinOf(socket, plan, n)
     const ackId = plan.wantsAck ? ++this.#lastAckId : undefined

@@ -155,8 +155,9 @@ export class StepExecutor implements FlightOwner {
 
   /** Returns why the step cannot go to the server that its link or its values name, or null. */
   #findServer(flight: Flight): Text | null {
-    const [links, { server }] = [this.#parts.links!, this.#stepOf(flight)]
-    const linked = flight.own === null ? links.linkedServer(flight) : null
+    const [links, { server, request }] = [this.#parts.links!, this.#stepOf(flight)]
+    // Code can choose the server of a request, but not that of a WebSocket.
+    const linked = flight.own === null || request.message !== null ? links.linkedServer(flight) : null
     if (linked === null && server === undefined) return null
     let built
     try {

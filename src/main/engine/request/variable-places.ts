@@ -38,6 +38,9 @@ export function inUrl(value: string): string {
 /** Matches characters that a URL cannot contain (RFC 3986 §2). Existing percent-encoding does not match. */
 const NOT_IN_URL = /%(?![\da-f]{2})|[^\w.~!$&'()*+,;=:@/?%[\]-]+/gi
 
+/** The beginning of a link that names a server. */
+export const LINKED_SERVER: RegExp = /^(?:(?:http|ws)s?:\/\/[^/?#]*|\/\/[\w-]+[.:][^/?#]*)/i
+
 /**
  * Path and query as written: only characters that a URL cannot contain are percent-encoded, so the value cannot end the
  * request line. If the value starts the path and is a full URL, only its path and query are used.
@@ -45,9 +48,7 @@ const NOT_IN_URL = /%(?![\da-f]{2})|[^\w.~!$&'()*+,;=:@/?%[\]-]+/gi
  */
 export function rawInUrl(before: string): Place {
   const encoded = (value: string): string => value.toWellFormed().replace(NOT_IN_URL, encodeURIComponent)
-  return before === '/'
-    ? (value) => encoded(value.replace(/^(?:https?:\/\/[^/?#]*|\/\/[\w-]+[.:][^/?#]*)?\/*/i, '').replace(/#[^]*$/, ''))
-    : encoded
+  return before === '/' ? (value) => encoded(value.replace(LINKED_SERVER, '').replace(/^\/+|#[^]*$/g, '')) : encoded
 }
 
 /** Header values: characters that could end the line are percent-encoded. */

@@ -17,6 +17,7 @@ export const sockets = {
     'The step "{step}" accepts any message, so it could take the answer to a heartbeat for its reply.',
   'heartbeat.nameAnswer':
     'Describe that answer in the expect of the heartbeat: contains "pong", echo, or none if there is none.',
+  'heartbeat.noAnswer': 'the heartbeat did not get the answer that its expect describes',
   'heartbeat.socketIo': 'Socket.IO has its own heartbeat, which is always answered.',
   'message.notHex': 'with its values, sendHex is not hexadecimal with two digits for each byte',
   'message.notBase64': 'with its values, sendBase64 is not base64',

@@ -12,6 +12,7 @@ export const sockets: Record<keyof typeof english, string> = {
   'heartbeat.expectAlone': '心跳没有发送可供服务器应答的消息。',
   'heartbeat.anyReply': '步骤“{step}”接受任何消息，可能把心跳的应答当成自己的回复。',
   'heartbeat.nameAnswer': '请在心跳的 expect 中描述该应答：contains "pong"、echo，没有应答则写 none。',
+  'heartbeat.noAnswer': '心跳未收到其 expect 所描述的应答',
   'heartbeat.socketIo': 'Socket.IO 自带心跳，且总会得到应答。',
   'message.notHex': '填入变量后，sendHex 不是十六进制（每字节两位）',
   'message.notBase64': '填入变量后，sendBase64 不是 base64',

@@ -102,9 +102,41 @@ describe('a step that waits for messages', () => {
   })
 })
 
+describe.for([undefined, "pm.request.headers.add({ key: 'x-a', value: '1' })"])(
+  'a link, with the code %s',
+  (before) => {
+    async function follow(linkOf: (own: string, other: string) => string) {
+      const other = await serve()
+      const own = await serve((socket) => socket.on('message', () => socket.send(JSON.stringify({ link }))))
+      const link = linkOf(own.url, other.url)
+      const { steps } = await runCode({
+        steps: [
+          { request: { url: own.url, send: 'where' }, extract: { link: '$.link' } },
+          { request: { url: `${own.url}{{raw step.link}}`, send: 'at {{step.link}}' }, before },
+        ],
+      })
+      const paths = [...own.handshakes, ...other.handshakes].map(({ url }) => url)
+      return { failure: steps[1]!.failure, paths, last: own.got.at(-1)!.replace(link, 'LINK') }
+    }
+
+    it.for(['ws', 'http'])('with %s leads to its path on the server of the step', async (scheme) => {
+      const followed = await follow((own) => `${own.replace('ws', scheme)}room`)
+      expect(followed).toEqual({ failure: null, paths: ['/', '/room'], last: 'at LINK' })
+    })
+
+    it.for(['ws', 'http'])('with %s fails the step if it names another server', async (scheme) => {
+      const followed = await follow((_, other) => `${other.replace('ws', scheme)}room`)
+      expect(followed).toEqual({ failure: expect.stringContaining('cannot go there'), paths: ['/'], last: 'where' })
+    })
+  },
+)
+
 describe('a heartbeat', () => {
   it('is sent during a hold and answers the server, as the manual shows', async () => {
-    const { url, got } = await serve((socket) => socket.send('{"type":"ping"}'))
+    const { url, got } = await serve((socket) => {
+      socket.send('{"type":"ping"}')
+      socket.on('message', (data: Buffer) => data.includes('alive') && socket.send('alive'))
+    })
     const task = manualExample('websocket-steps.md', 'heartbeat', url) as { request: { heartbeat: object } }
     Object.assign(task.request.heartbeat, { every: '100ms' })
     const after = (): Promise<unknown> => until('two heartbeats have arrived', async () => got.length >= 3)
@@ -115,6 +147,14 @@ describe('a heartbeat', () => {
     expect(times.at(-1)).toBeGreaterThan(times[0]!)
     expect(aggregate.sent()).toMatchObject({ requests: 1 })
   })
+
+  it('without an answer loses its WebSocket', async () => {
+    const { url, got } = await serve(() => {})
+    const request = { url, hold: '10m', heartbeat: { every: '100ms', send: 'beat' } }
+    const { errors, ...result } = await run({ steps: [{ request }], transport: { timeout: '5s' } })
+    expect(result).toMatchObject({ failed: 1, lost: 1 })
+    expect([errors.map(({ message }) => message), got]).toEqual([[expect.stringContaining('heartbeat')], ['beat']])
+  }, 60_000)
 
   it.each([
     [{ send: 'beat {{seq}}', expect: 'contains ok' }, 'message', 'beat 1'],

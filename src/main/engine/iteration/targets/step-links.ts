@@ -12,6 +12,7 @@ import { writtenHeaderName } from '../../../../shared/task/request/header-name.t
 import { endpointOf } from '../../../../shared/task/request/url-host.ts'
 import { connectionOf } from '../../request/destination.ts'
 import { compileText } from '../../request/expression-values.ts'
+import { LINKED_SERVER } from '../../request/variable-places.ts'
 import type { ValueSources } from '../../request/variables.ts'
 import type { Workload } from '../../../../shared/task/workload.ts'
 
@@ -72,17 +73,15 @@ export function compileRunServer(
   }
 }
 
-const SERVER = /^(?:https?:\/\/[^/?#]*|\/\/[\w-]+[.:][^/?#]*)/i
-
 /**
  * The server that a link names; null if it names none, or that of the step.
  * @param from the server of the step. @param moved the servers that an environment has replaced.
  */
 export function otherServerOf(link: string | null, from: Origin, moved?: Record<string, string>): string | null {
-  const [named] = SERVER.exec(link ?? '') ?? []
+  const [named] = LINKED_SERVER.exec(link ?? '') ?? []
   if (named === undefined) return null
   // The text is kept if it is no address, so that it is not sent to the server of the step instead.
-  const origin = URL.parse(named, originKey(from))?.origin ?? named
+  const origin = URL.parse(named.replace(/^ws/i, 'http'), originKey(from))?.origin ?? named
   const server = moved?.[origin] ?? origin
   return server === originText(from) ? null : server
 }

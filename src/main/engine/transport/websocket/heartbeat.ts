@@ -12,7 +12,7 @@ export interface HeartbeatPlan {
   everyMs: number
   /** Null: a ping frame. */
   messageFor: MessageSource | null
-  /** How the server answers the message. */
+  /** How the server answers the message. Null: it does not. */
   answer: Sought | 'echo'
   reply: { to: Sought; messageFor: MessageSource } | null
 }
@@ -24,18 +24,14 @@ export interface BeatingRequest extends CompiledRequest {
 /** Its payload tells the pongs from those that steps wait for. */
 const PING_FRAME: Outgoing = { opcode: PING, payload: Buffer.from('heartbeat') }
 const pingFrame = (): Outgoing => PING_FRAME
-/** Of this many different heartbeats, the echo is still recognized. The server may never send one. */
-const MAX_AWAITED = 16
 
 /** The heartbeat of one WebSocket. */
 export class Heartbeat {
   readonly plan: HeartbeatPlan
   readonly #message: () => Outgoing
   readonly #reply: (() => Outgoing) | undefined
-  /** The latest messages, whose echoes a slow server may still send. */
-  #awaited: Outgoing[] = []
-  /** Further messages that look like an answer belong to steps. */
-  #unanswered = 0
+  /** The heartbeat that has no answer yet. Only one is sent at a time, because equal answers cannot be told apart. */
+  #awaited: { message: Outgoing; answer: HeartbeatPlan['answer']; sentAt: number } | null = null
 
   /** Throws like {@link MessageSource}. */
   constructor(plan: HeartbeatPlan, n: number) {
@@ -44,30 +40,32 @@ export class Heartbeat {
     this.#reply = plan.reply?.messageFor(n)
   }
 
-  /** Takes the place of an earlier one, whose answers may still come. @param earlier null if its WebSocket had none. */
-  follow(earlier: Heartbeat | null): void {
-    this.#awaited = earlier === null ? [] : earlier.#awaited
-    this.#unanswered = earlier === null ? 0 : earlier.#unanswered
+  /** When the heartbeat was sent that has no answer yet; Infinity if there is none. */
+  get awaitedSince(): number {
+    return this.#awaited?.sentAt ?? Infinity
   }
 
-  next(): Outgoing {
-    const [message, awaited] = [this.#message(), this.#awaited]
-    if (this.#unanswered++ === 0 || this.plan.answer !== 'echo') awaited.length = 0
-    if (message !== awaited.at(-1) && awaited.push(message) > MAX_AWAITED) awaited.shift()
+  /** Takes the place of an earlier one, whose answer may still come. @param earlier null if its WebSocket had none. */
+  follow(earlier: Heartbeat | null): void {
+    this.#awaited = earlier && earlier.#awaited
+  }
+
+  /** Null while the last one has no answer. */
+  next(now: number): Outgoing | null {
+    if (this.#awaited !== null) return null
+    const [message, { answer }] = [this.#message(), this.plan]
+    if (answer !== null) this.#awaited = { message, answer, sentAt: now }
     return message
   }
 
-  /** Returns whether the message answers a heartbeat, which then counts as answered. */
-  takeAnswer(message: Incoming): boolean {
-    const [{ body }, isPong] = [message, message.isPong === true]
-    if (this.#unanswered === 0) return false
-    const { answer } = this.plan
-    const isAnswer = this.#awaited.some(
-      (sent) =>
-        isPong === (sent === PING_FRAME) &&
-        (isPong || answer === 'echo' ? body.equals(sent.payload) : isFound(answer, body)),
-    )
-    if (isAnswer) this.#unanswered--
+  /** Returns whether the message answers the heartbeat, which then counts as answered. */
+  takeAnswer({ body, isPong }: Incoming): boolean {
+    if (this.#awaited === null) return false
+    const { message, answer } = this.#awaited
+    const isAnswer =
+      (isPong === true) === (message === PING_FRAME) &&
+      (answer === 'echo' ? body.equals(message.payload) : isFound(answer, body))
+    if (isAnswer) this.#awaited = null
     return isAnswer
   }
 

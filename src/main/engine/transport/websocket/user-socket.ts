@@ -62,6 +62,7 @@ const NOT_STARTED = -1
 /** An exchange takes no reply. */
 const NOT_WAITING = Infinity
 const CLOSED_BY_STEP: Failure = { kind: 'other', message: msg('socketStep.closedByStep') }
+const NO_ANSWER: Failure = { kind: 'eof', message: msg('heartbeat.noAnswer') }
 
 /** A WebSocket of one virtual user. Gives each message to the step that waits for it; parallel steps can share it. */
 export class UserSocket<T extends Exchange> {
@@ -163,7 +164,8 @@ export class UserSocket<T extends Exchange> {
   }
 
   beat(): void {
-    if (this.#head !== null) this.#sendUnwatched(this.heartbeat!.next())
+    const message = this.#head && this.heartbeat!.next(performance.now())
+    if (message !== null) this.#sendUnwatched(message)
   }
 
   dropMessages(): void {
@@ -178,8 +180,10 @@ export class UserSocket<T extends Exchange> {
     this.#holder?.unread()
   }
 
-  checkPings(now: number): void {
+  /** Gives the WebSocket up if its server no longer shows that it is alive. */
+  checkPings(now: number, timeoutMs: number): void {
     if (this.#session?.isSilent(now) === true) this.lose({ kind: 'eof', message: msg('socketIo.noPing') })
+    else if (this.heartbeat !== null && now - this.heartbeat.awaitedSince > timeoutMs) this.lose(NO_ANSWER)
   }
 
   lose(failure: Failure, refusal?: Refusal): void {

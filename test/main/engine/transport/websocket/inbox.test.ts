@@ -40,15 +40,24 @@ it('an inbox counts only the messages that match the values of a step', () => {
   expect(counts.unread).toBe(1)
 })
 
-it('a heartbeat knows the echoes of a slow server, but expects none on a new WebSocket', () => {
-  let count = 0
-  const messageFor = () => () => ({ opcode: 1, payload: Buffer.from(`beat ${++count}`) })
+it('a heartbeat waits for the echo of a slow server, takes it once, and expects none on a new WebSocket', () => {
+  const body = Buffer.from('beat')
+  const messageFor = () => () => ({ opcode: 1, payload: body })
   const heartbeat = new Heartbeat({ everyMs: 100, messageFor, answer: 'echo', reply: null }, 1)
-  const [first, second, third] = [1, 2, 3].map(() => ({ body: heartbeat.next().payload }))
-  const messages = [first!, { body: Buffer.from('news') }, second!]
-  expect(messages.map((one) => heartbeat.takeAnswer(one))).toEqual([true, false, true])
+  expect([100, 200].map((now) => heartbeat.next(now)?.payload)).toEqual([body, undefined])
+  expect(heartbeat.awaitedSince).toBe(100)
+  const messages = [{ body: Buffer.from('news') }, { body }, { body }]
+  expect(messages.map((one) => heartbeat.takeAnswer(one))).toEqual([false, true, false])
+  heartbeat.next(300)
   heartbeat.follow(null)
-  expect(heartbeat.takeAnswer(third!)).toBe(false)
+  expect(heartbeat.takeAnswer({ body })).toBe(false)
+})
+
+it('a heartbeat that expects no answer waits for none', () => {
+  const messageFor = () => () => ({ opcode: 1, payload: Buffer.from('beat') })
+  const heartbeat = new Heartbeat({ everyMs: 100, messageFor, answer: null, reply: null }, 1)
+  expect([100, 200].map((now) => heartbeat.next(now))).not.toContain(null)
+  expect(heartbeat.awaitedSince).toBe(Infinity)
 })
 
 it('heartbeats keep their interval despite late ticks, and do not pile up in a stall', () => {
