@@ -1,3 +1,4 @@
+import { isLoss, isReported } from '../results/counting/totals/error-causes.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
 import type { StepResult, Summary } from '../results/summary.ts'
 import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
@@ -149,6 +150,9 @@ function crossing(low: Measured, high: Measured, scale = (value: number): number
 /** Successful requests. Whole visits would say less, because one error ends a visit. */
 function successesOf({ statusCodes, ledger, errors }: Summary): number {
   const answered = Object.values(statusCodes).reduce((sum, count) => sum + count, 0)
-  const refused = errors.reduce((sum, { status, count }) => sum + (status > 0 ? count : 0), 0)
+  const refused = errors.reduce(
+    (sum, one) => sum + (one.status > 0 || (isReported(one) && !isLoss(one)) ? one.count : 0),
+    0,
+  )
   return answered > 0 ? answered - refused : ledger.completed - ledger.failed
 }

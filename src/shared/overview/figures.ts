@@ -39,9 +39,9 @@ export function answerFigures({ shown: { answers }, totals }: RunFacts, words: O
   const { firstTextP50, firstTextP95, tokenGapP50, speedP50, tokenRate, promptTokenRate } = answers
   const { goodput, shownPer } = totals
   const tokens = (value: number | null): string => `${rateNumber(value)} ${words('answers.unit')}`
-  const named = (name: 'firstText' | 'tokenGap' | 'speed', stat: string): string =>
+  const named = (name: 'firstText' | 'speed', stat: string): string =>
     words('answers.withStat', { name: words(`answers.${name}`), stat })
-  const gap = latency(tokenGapP50)
+  const [gap, hasUsage] = [latency(tokenGapP50), tokenRate !== null || speedP50 !== null]
   // Results of earlier releases have a speed, but lack what they have not measured.
   const figures: (KeyFigure | false)[] = [
     {
@@ -50,14 +50,12 @@ export function answerFigures({ shown: { answers }, totals }: RunFacts, words: O
       value: latency(firstTextP95),
       note: words('answers.median', { value: latency(firstTextP50) }),
     },
-    tokenRate === null && speedP50 === null
-      ? { key: 'speed', label: named('tokenGap', 'p50'), value: gap, note: words('answers.noUsage') }
-      : {
-          key: 'speed',
-          label: named('speed', 'p50'),
-          value: tokens(speedP50),
-          note: tokenGapP50 === null ? '' : words('answers.gapNote', { gap }),
-        },
+    {
+      key: 'speed',
+      label: named('speed', 'p50'),
+      value: hasUsage ? tokens(speedP50) : rateNumber(null),
+      note: !hasUsage ? words('answers.noUsage') : tokenGapP50 === null ? '' : words('answers.gapNote', { gap }),
+    },
     tokenRate !== null && {
       key: 'tokens',
       label: words('answers.tokenRate'),

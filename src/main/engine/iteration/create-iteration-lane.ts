@@ -301,8 +301,8 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
 
 /** The due time decides where an exchange is counted. So a wait for `--max-rate` is taken from the later times instead. */
 function asExchanges(sink: LaneSink, server: string): IterationSink {
-  const describe = (n: number, { target, message, serverTiming, answer }: Flight['details']): void =>
-    sink.detailsOf?.(n)?.set(target, message, serverTiming, answer)
+  const describe = (n: number, details: Flight['details']): void =>
+    sink.detailsOf?.(n)?.set(details.target, details.message, details.serverTiming, details)
   return {
     wantsContent: ({ n }, status) => sink.wantsContent(status, n),
     sent: ({ iteration, n, redirect, waitedMs }, sentAt, bytes) =>

@@ -16,7 +16,7 @@ import {
   type JsonTest,
 } from '../../../shared/task/expressions/json-test.ts'
 import { compileSelector } from '../../content/selectors.ts'
-import { parsed } from '../transport/streams/event-fields.ts'
+import { jsonIfValid } from '../../../shared/if-valid.ts'
 import { rpcErrorIn } from '../transport/streams/reported-errors.ts'
 import { failingRpcErrors, type RpcError } from '../../../shared/task/expressions/json-rpc.ts'
 import type { ModelAnswer } from '../../../shared/results/model-answer.ts'
@@ -113,7 +113,7 @@ export class Checks {
     // Most responses need not be parsed.
     if (!body.includes('rror"') || !body.includes('"jsonrpc"')) return null
     // A server of MCP may answer any call with events.
-    const messages = [body, ...eventsIn(body)].flatMap((text) => parsed(text.toString('utf8')) ?? [])
+    const messages = [body, ...eventsIn(body)].flatMap((text) => jsonIfValid(text.toString('utf8')) ?? [])
     return rpcErrorIn(messages, kinds)
   }
 
@@ -143,6 +143,12 @@ export class Checks {
     )
     return this.#failures[ofCall === -1 ? first : ofCall]!(exchange)
   }
+}
+
+/** For a check without variables that is judged by itself. The function returns null if a response passes it. */
+export function judgeOf(check: Check): (exchange: Exchange) => CheckFailure | null {
+  const [{ holds }, failure] = [variantOf(check), failureOf(check)]
+  return (exchange) => (holds(exchange) ? null : failure(exchange))
 }
 
 /** A check whose variables are filled in. */
@@ -246,9 +252,9 @@ function predicateOf(check: Check, json: JsonReader): Predicate {
   }
 }
 
-/** A text without a mean time between its tokens, such as a single one, is judged by its longest wait. */
+/** Counted tokens without a mean time between them, such as a single one, are judged by their longest wait. */
 export function answerFigureOf({ answer }: Exchange, figure: AnswerFigure): number | null {
-  return answer?.[figure] ?? (figure === 'tokenGap' ? answer?.textGap : null) ?? null
+  return answer?.[figure] ?? (figure === 'tokenGap' && answer?.tokens != null ? answer.textGap : null)
 }
 
 function bodyPredicate(operator: TextComparison, text: string): Predicate {

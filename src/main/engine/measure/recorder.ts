@@ -315,12 +315,13 @@ export class Recorder implements LaneSink {
     tally.completed++
     tally.failed++
     tally.bytesReceived += bytes
-    // An error event in a stream is an answer.
-    if (kind !== 'check' || sentAt === 0) tally.unanswered++
-    if (isTimeout({ kind, message })) {
-      recordTimes(tally, dueAt, sentAt, now, 0)
+    const status = this.#details.errorStatus
+    if (status === 0) tally.unanswered++
+    else tally.statuses[status]!++
+    if (status !== 0 || isTimeout({ kind, message })) {
+      recordTimes(tally, dueAt, sentAt, now, status)
       if (tally.tracing.record(0, '', now - dueAt, this.#details))
-        this.#keep(n, { dueAt, sentAt, headAt: 0, endedAt: now, status: 0, failed: true })
+        this.#keep(n, { dueAt, sentAt, headAt: 0, endedAt: now, status, failed: true })
     }
     const clean = this.cleaned(message)
     tally.errors.count(kind, 0, clean)

@@ -87,14 +87,14 @@ export function figureTable(view: CapacityView, language: Language): FigureTable
 export function tradeOffs(view: CapacityView, words: SearchWords): TradeOff[] {
   if (view.levels === undefined && !isModel(view)) return []
   const holds = lastResults(view).filter(({ outcome }) => outcome !== null)
-  const { tokenRate, firstTextP50, firstTextP95, speedP50, tokenGapP50 } = modelFigures(view, words)
+  const { tokenRate, firstTextP50, firstTextP95, speedP50 } = modelFigures(view, words)
   const isMeasured = ({ valueAt }: LevelFigure): boolean => holds.some((hold) => valueAt(hold) !== null)
   const x = isMeasured(tokenRate) ? tokenRate : amountFigures(view, words)[0]
   const times = isModel(view)
     ? [firstTextP95, firstTextP50]
     : (['p95', 'p99', 'p50'] as const).map((stat) => responseFigure(view, stat, words))
   const time = times.find(({ limit }) => limit !== undefined) ?? times[0]!
-  return [time, isMeasured(speedP50) ? speedP50 : tokenGapP50].filter(isMeasured).map((y) => ({
+  return [time, speedP50].filter(isMeasured).map((y) => ({
     name: words('sweep.against', { x: x.name.charAt(0).toLowerCase() + x.name.slice(1), y: y.name }),
     x,
     y,

@@ -249,7 +249,9 @@ class IterationRecorder implements IterationSink {
     if (awaitsRetry(flight)) tally.refusals++
     if (awaitsRetry(flight) || flight.isRefused) step.retried++
     if (flight.redirect !== null) this.#redirected(flight, flight.redirect)
-    if (hasTime(failure)) {
+    const { errorStatus } = flight.details
+    if (errorStatus !== 0) tally.statuses[(flight.status = errorStatus)]!++
+    if (errorStatus !== 0 || hasTime(failure)) {
       recordTimes(tally, dueAt, sentAt, now, flight.status)
       recordTimes(step, dueAt, sentAt, now, flight.status)
       const { name } = this.#steps[flight.step]!
@@ -549,14 +551,14 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
     this.#addOutcome(flight, now)
   }
 
-  #addOutcome({ iteration, failure }: Flight, now: number): void {
+  #addOutcome({ iteration, failure, details }: Flight, now: number): void {
     const tally = this.#recorder.tallyFor(iteration.isCarriedOver ? now : iteration.dueAt)
     for (const open of this.#open[iteration.slot] ?? []) {
       if (open.tally !== tally) open.failed = false
       open.tally = tally
       open.failed ||= failure !== null
       open.hasTimeout ||= failure !== null && hasTimedOut(failure)
-      open.hasNoResponse ||= failure?.hasNoResponse === true
+      open.hasNoResponse ||= failure?.hasNoResponse === true && details.errorStatus === 0
     }
   }
 

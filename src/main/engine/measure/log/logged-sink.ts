@@ -64,7 +64,7 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
     },
     failed(dueAt, sentAt, now, kind, message, bytes, n) {
       const request = take(n) ?? begin(dueAt, sentAt, n)
-      request.bytesReceived = bytes
+      Object.assign(request, { status: sink.detailsOf?.(n)?.errorStatus || null, bytesReceived: bytes })
       log.ended(request, now, { kind, message })
       sink.failed(dueAt, sentAt, now, kind, message, bytes, n)
     },

@@ -1,5 +1,6 @@
 import type { ModelAnswer } from '../../../../shared/results/model-answer.ts'
 import type { CompiledRequest, RequestParts } from './compiled-request.ts'
+import type { ResponseReader } from './response-reader.ts'
 
 /** A request as it was sent: the HTTP/1.1 message as binary text, or its parts. */
 export type SentMessage = string | Pick<RequestParts, 'method' | 'path' | 'headers'>
@@ -17,17 +18,20 @@ export class ExchangeDetails {
   serverTiming = ''
   /** Null unless a language model has streamed the response. */
   answer: ModelAnswer | null = null
+  /** The status of a stream that an error event has failed, which is a response all the same. Otherwise 0. */
+  errorStatus = 0
 
   set(
     target: CompiledRequest | null,
     message: SentMessage | null,
     serverTiming: string,
-    answer: ModelAnswer | null = null,
+    content: Pick<ResponseReader, 'answer' | 'errorStatus'> | null = null,
   ): void {
     this.target = target
     this.message = message
     this.serverTiming = serverTiming
-    this.answer = answer
+    this.answer = content?.answer ?? null
+    this.errorStatus = content?.errorStatus ?? 0
   }
 
   clear(): void {

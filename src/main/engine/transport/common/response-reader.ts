@@ -17,6 +17,8 @@ export interface ResponseReader {
   readonly holder: Holder | null
   /** The figures so far, if the response is the answer of a language model. */
   readonly answer?: ModelAnswer | null
+  /** The status of a response that has reported an error in its content; otherwise 0. */
+  readonly errorStatus?: number
   /** Such a stream expects no response at all. */
   readonly opensWhenSent?: boolean
   /** A request is being sent. @param n see Lane.send. */

@@ -157,7 +157,7 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
 
   describe(details: ExchangeDetails | undefined): void {
     const { target, parser } = this
-    details?.set(target, this.source === null ? target : this.text, parser.serverTiming, this.reader?.answer)
+    details?.set(target, this.source === null ? target : this.text, parser.serverTiming, this.reader)
     this.text = parser.serverTiming = ''
   }
 

@@ -362,7 +362,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   }
 
   private describe({ n, request, serverTiming, reader }: ActiveStream): void {
-    this.sink.detailsOf?.(n)?.set(this.target, request.from, serverTiming, reader?.answer)
+    this.sink.detailsOf?.(n)?.set(this.target, request.from, serverTiming, reader)
   }
 
   private recycle(stream: ActiveStream): void {

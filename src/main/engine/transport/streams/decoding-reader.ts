@@ -6,12 +6,13 @@ import type { CompiledRequest } from '../common/compiled-request.ts'
 import { codingsOf } from '../common/content-codings.ts'
 import type { Failure } from '../common/failure.ts'
 import { Decompressor } from './decompressor.ts'
+import { EventSizes } from './model-events.ts'
 import { streamPlans, StreamReader, type StreamSink } from './stream-reader.ts'
 
 /** Returns a function that creates readers for the responses of a lane; null if none of them is a stream. */
 export function streamReaders(request: CompiledRequest, sink: StreamSink): (() => DecodingReader) | null {
-  const planFor = streamPlans(request)
-  return planFor === undefined ? null : () => new DecodingReader(planFor, sink)
+  const [planFor, sizes] = [streamPlans(request), new EventSizes()]
+  return planFor === undefined ? null : () => new DecodingReader(planFor, sink, sizes)
 }
 
 /** A stream that grows more than this is a decompression bomb, which would stall its thread. */

@@ -7,15 +7,6 @@ export type Fields = Readonly<Record<string, unknown>>
 /** Stands for everything that is no object. */
 export const NONE: Fields = {}
 
-/** Undefined if the text is no JSON. */
-export function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
-
 export function fields(value: unknown): Fields {
   return isRecord(value) ? value : NONE
 }

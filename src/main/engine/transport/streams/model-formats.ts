@@ -68,24 +68,22 @@ export function isLast(event: Fields): boolean {
 }
 
 /** The reason for which the server has given up the answer; null if it has not. */
-export function failedEndIn({ type, choices, candidates, promptFeedback, delta }: Fields): string | null {
+export function failedEndIn(event: Fields): string | null {
+  const { type, promptFeedback, delta } = event
   if (type === 'response.cancelled') return 'cancelled'
   const { blockReason } = fields(promptFeedback)
   if (typeof blockReason === 'string') return blockReason
-  const answers = choices ?? candidates
-  const reasons = Array.isArray(answers)
-    ? answers.map(fields).map((one) => one['finish_reason'] ?? one['finishReason'])
-    : [fields(delta)['stop_reason']]
+  const reasons = [...endsIn(event).map(({ reason }) => reason), fields(delta)['stop_reason']]
   return (reasons.find((reason) => FAILED_ENDS.has(reason)) as string | undefined) ?? null
 }
 
-/** The indexes of the alternative answers that end with this event. */
-export function endedChoicesIn({ choices, candidates }: Fields): unknown[] {
+/** The alternative answers that end with this event. */
+export function endsIn({ choices, candidates }: Fields): { index: unknown; reason: unknown }[] {
   const answers = choices ?? candidates
-  const ended = Array.isArray(answers)
-    ? answers.map(fields).filter((one) => one['finish_reason'] ?? one['finishReason'])
-    : []
-  return ended.map(({ index }) => index ?? 0)
+  return (Array.isArray(answers) ? answers.map(fields) : []).flatMap((one) => {
+    const reason = one['finish_reason'] ?? one['finishReason']
+    return reason ? { index: one['index'] ?? 0, reason } : []
+  })
 }
 
 /** `summary`: of reasoning. It may come long after the tokens that it sums up. Calls of tools count as `text`. */

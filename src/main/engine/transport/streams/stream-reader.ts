@@ -9,7 +9,7 @@ import { DelimiterFinder, INCOMPLETE } from '../common/pattern.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
 import { EventParser, MAX_NAME_BYTES } from './event-parser.ts'
 import { beginningOf, JsonLines } from './json-lines.ts'
-import { ModelEvents } from './model-events.ts'
+import { EventSizes, ModelEvents } from './model-events.ts'
 
 export type StreamSink = Pick<LaneSink, 'streamCounters' | 'holderFor' | 'firstSentAt'>
 
@@ -34,9 +34,13 @@ export class StreamReader implements ResponseReader {
   readonly outcome = null
   readonly #planFor: (n: number) => StreamPlan | undefined
   readonly #sink: StreamSink
+  readonly #sizes: EventSizes
   #response: StreamedResponse | null = null
+  #status = 0
 
-  constructor(planFor: (n: number) => StreamPlan | undefined, sink: StreamSink) {
+  /** @param sizes shared by all readers of a lane. */
+  constructor(planFor: (n: number) => StreamPlan | undefined, sink: StreamSink, sizes = new EventSizes()) {
+    this.#sizes = sizes
     this.#planFor = planFor
     this.#sink = sink
   }
@@ -58,6 +62,10 @@ export class StreamReader implements ResponseReader {
     return this.#response?.model.answer ?? null
   }
 
+  get errorStatus(): number {
+    return this.failure?.kind === 'check' ? this.#status : 0
+  }
+
   /** The last event has arrived, so the server is about to end the response. */
   get isEnding(): boolean {
     return this.#response?.model.isOver === true || this.failure !== null
@@ -68,11 +76,12 @@ export class StreamReader implements ResponseReader {
     this.#response =
       plan === undefined
         ? null
-        : new StreamedResponse(plan, this.#sink, dueAt, this.#sink.firstSentAt?.(n) || sentAt, n)
+        : new StreamedResponse(plan, this.#sink, dueAt, this.#sink.firstSentAt?.(n) || sentAt, n, this.#sizes)
   }
 
   /** Only a 2xx response is a stream; any other is read to its end. */
   head(status: number): boolean {
+    this.#status = status
     if (status < 200 || status >= 300) this.#response = null
     return this.#response?.head() === true
   }
@@ -126,10 +135,10 @@ class StreamedResponse {
   #previousAt: number
   #now = 0
 
-  constructor(plan: StreamPlan, sink: StreamSink, dueAt: number, sentAt: number, n: number) {
+  constructor(plan: StreamPlan, sink: StreamSink, dueAt: number, sentAt: number, n: number, sizes: EventSizes) {
     const { mode, expect } = plan
     this.#counters = sink.streamCounters?.(dueAt, n) ?? []
-    this.model = new ModelEvents(sentAt, this.#counters, plan.rpcErrors)
+    this.model = new ModelEvents(sentAt, this.#counters, plan.rpcErrors, sizes)
     this.holder = (plan.isHeld && sink.holderFor?.(n)) ?? null
     this.#plan = plan
     this.#previousAt = sentAt

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest'
 import type { StreamPlan } from '../../../../../src/main/engine/transport/common/compiled-request.ts'
 import { MAX_DATA_BYTES } from '../../../../../src/main/engine/transport/streams/event-parser.ts'
-import { ModelEvents } from '../../../../../src/main/engine/transport/streams/model-events.ts'
+import { EventSizes, ModelEvents } from '../../../../../src/main/engine/transport/streams/model-events.ts'
 import { StreamReader } from '../../../../../src/main/engine/transport/streams/stream-reader.ts'
 import { StreamTotal } from '../../../../../src/shared/results/counting/totals/stream-total.ts'
 
@@ -64,9 +64,9 @@ describe('an answer of 10 tokens per second that is not read to its end', () => 
   /** The events, one every 100 ms, and a timeout when the next one is due. */
   function expired(events: readonly object[]): StreamTotal {
     const total = new StreamTotal()
-    const reader = new StreamReader(() => ({ mode: 'sse', expect: { answer: 'end' } }), {
-      streamCounters: () => [total],
-    })
+    const [sink, sizes] = [{ streamCounters: () => [total] }, new EventSizes()]
+    sizes.add(20, 20)
+    const reader = new StreamReader(() => ({ mode: 'sse', expect: { answer: 'end' } }), sink, sizes)
     reader.start(0, 0, 0)
     for (const [i, event] of events.entries()) {
       const bytes = Buffer.from(`data: ${JSON.stringify(event)}\n\n`)
@@ -98,6 +98,12 @@ describe('an answer of 10 tokens per second that is not read to its end', () => 
   test('is not the progress of a job', () => {
     expect(expired([{ job: 7, done: false }]).silence.count).toBe(0)
   })
+})
+
+test('an answer without a usage has no time between tokens, because an event may have several', () => {
+  const model = new ModelEvents(0)
+  for (const at of [100, 200, 300]) model.read(JSON.stringify(chat({ content: 'one two three' })), at)
+  expect(model.answer).toMatchObject({ textGap: 100, tokenGap: null, tokensPerSecond: null, tokens: null })
 })
 
 describe('the end of an answer', () => {

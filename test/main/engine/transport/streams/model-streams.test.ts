@@ -204,6 +204,33 @@ describe.for(['http1', 'http2'])('over %s', (protocol) => {
     },
   )
 
+  test('a stream with an error event has its status and its time, also in a step', async () => {
+    const { url } = await serve(['event: error\ndata: out of memory\n\n'])
+    const request = { url: `${url}/chat`, stream: 'sse' }
+    const thresholds = ['requests{status:200} >= 4', 'max{status:200} < 600s']
+    for (const task of [
+      { request },
+      { request, transport: { protocol, follow: true } },
+      {
+        steps: [
+          { name: 'a', request },
+          { name: 'b', request },
+        ],
+      },
+    ]) {
+      const { aggregate } = await runFlow({ ...base, ...task, thresholds })
+      expect([aggregate.ledger().failed, aggregate.statusCodes()]).toEqual([4, { 200: 4 }])
+      expect(aggregate.thresholds().map(({ ok }) => ok)).toEqual([true, true])
+    }
+  })
+
+  test('without a usage, no check or threshold on the time between tokens passes', async () => {
+    const { url } = await serve([CHAT[1]!, CHAT[1]!, CHAT[3]!])
+    const limits = { checks: ['stream.tokenGap < 600s'], thresholds: ['stream.tokenGap.max < 600s'] }
+    const { aggregate } = await runFlow({ ...base, request: { url: `${url}/chat`, stream: 'sse' }, ...limits })
+    expect([aggregate.checks()[0]!.failed, aggregate.thresholds()[0]!.ok]).toEqual([4, false])
+  })
+
   test('an answer that ends early fails, unless its start is all that is expected', async () => {
     const { url } = await serve(['data: {"choices":[{"delta":{"content":"Hi"},"finish_reason":null}]}\n\n'])
     const errorsWith = async (more: object): Promise<string[]> => {

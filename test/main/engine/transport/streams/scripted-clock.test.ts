@@ -2,6 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Checks } from '../../../../../src/main/engine/measure/checks.ts'
 import { Recorder } from '../../../../../src/main/engine/measure/recorder.ts'
 import { timeoutsOf, type Failure } from '../../../../../src/main/engine/transport/common/failure.ts'
+import { EventSizes } from '../../../../../src/main/engine/transport/streams/model-events.ts'
 import { StreamReader } from '../../../../../src/main/engine/transport/streams/stream-reader.ts'
 import { RunPeriod } from '../../../../../src/main/node/run/run-period.ts'
 import { english } from '../../../../../src/shared/messages/message.ts'
@@ -31,8 +32,9 @@ function play(scripts: readonly AnswerScript[], nodes = 1): { seconds: Sample[][
   const options = { checks: new Checks([]), method: 'POST', url: '', warmupMs: 0, streams: true }
   const recorders = Array.from({ length: nodes }, () => new Recorder(options))
   const failures: Failure[] = []
+  const sizes = new EventSizes()
   const events = scripts.flatMap((script, n): [atMs: number, happen: () => void][] => {
-    const reader = new StreamReader(() => ({ mode: 'sse', expect: { answer: 'end' } }), recorders[n % nodes]!)
+    const reader = new StreamReader(() => ({ mode: 'sse', expect: { answer: 'end' } }), recorders[n % nodes]!, sizes)
     const receive = (text: string, atMs: number): [number, () => void] => [
       atMs,
       () => reader.receive(Buffer.from(text), 0, text.length, atMs, true),
@@ -141,7 +143,14 @@ describe('a wait that ends in a timeout counts with its length', () => {
   })
 
   test('between tokens', () => {
-    expect(streamOf('freezes')).toMatchObject({ gap: { max: 1690 }, textGap: { max: 1690 }, tokenGap: { max: 438 } })
+    expect(streamOf('freezes')).toMatchObject({ gap: { max: 1690 }, textGap: { max: 1690 } })
+  })
+
+  test('in the speed, if earlier answers tell how many tokens an event has', () => {
+    expect(streamOf('freezes')).not.toHaveProperty('tokenGap')
+    expect(streamOf('freezes')).not.toHaveProperty('tokensPerSecond')
+    expect(streamOf('plain', 'freezes')).toMatchObject({ tokenGap: { max: 438 } })
+    expect(streamOf('bundles its tokens', 'freezes')).toMatchObject({ tokenGap: { max: 109 } })
   })
 
   test('after the role, and the error does not take the stream for an endless one', () => {
