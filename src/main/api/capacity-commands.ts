@@ -3,7 +3,7 @@ import { formatDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { msg } from '../../shared/messages/en/capacity.ts'
-import type { CapacityView } from '../../shared/results/capacity.ts'
+import { searchKind, type CapacityView } from '../../shared/results/capacity.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { searchPlan, withLoads, type SearchPlan } from '../../shared/task/running/search-plan.ts'
 import { isClosed } from '../../shared/task/load/load.ts'
@@ -87,7 +87,7 @@ export function capacityCommands(
     },
     'capacity.report': async ({ id, baseline, language = 'en' }) => {
       const [view, before] = [await ended(id), baseline === undefined ? undefined : await ended(baseline)]
-      const fileName = `${fileNameOf(view.taskName)}-${kindOf(view)}-${before ? 'comparison-' : ''}${id.slice(-8)}.html`
+      const fileName = `${fileNameOf(view.taskName)}-${searchKind(view)}-${before ? 'comparison-' : ''}${id.slice(-8)}.html`
       return { text: await parts.exportSearch(view, language, before), mediaType: 'text/html', fileName }
     },
     'run.delete': async (input) => {
@@ -142,12 +142,8 @@ function planOf(id: string, task: TaskSpec, input: CapacityInput): SearchPlan {
   return { ...plan, spec }
 }
 
-function kindOf({ levels }: Pick<CapacityInput, 'levels'>): string {
-  return levels === undefined ? 'capacity' : 'sweep'
-}
-
 function named(spec: TaskSpec, id: string, input: CapacityInput): TaskSpec {
-  return { ...spec, name: `${spec.name} · ${kindOf(input)}`.slice(0, 200), tags: { ...spec.tags, capacity: id } }
+  return { ...spec, name: `${spec.name} · ${searchKind(input)}`.slice(0, 200), tags: { ...spec.tags, capacity: id } }
 }
 
 function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: CapacityInput): SearchParts['about'] {

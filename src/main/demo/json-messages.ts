@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { jsonIfValid } from '../../shared/if-valid.ts'
 
 /** How the model and the MCP server of the demo target read and write JSON. */
 
@@ -8,11 +9,7 @@ const MAX_CHARACTERS = 4_000_000
 export async function readJson(request: IncomingMessage): Promise<unknown> {
   let text = ''
   for await (const chunk of request.setEncoding('utf8')) if (text.length <= MAX_CHARACTERS) text += chunk as string
-  try {
-    return text.length > MAX_CHARACTERS ? undefined : JSON.parse(text)
-  } catch {
-    return undefined
-  }
+  return text.length > MAX_CHARACTERS ? undefined : jsonIfValid(text)
 }
 
 export function sendJson(response: ServerResponse, status: number, body: object): void {

@@ -147,3 +147,8 @@ export interface CapacityView {
   /** Set at the end, if at least two levels were tested. */
   diagnosis?: SearchDiagnosis
 }
+
+/** The command that makes such a search. */
+export function searchKind(search: { levels?: unknown } | undefined): 'capacity' | 'sweep' {
+  return search?.levels === undefined ? 'capacity' : 'sweep'
+}

@@ -3,7 +3,7 @@ import { searchText } from '../../../shared/locales/capacity.ts'
 import { overviewText } from '../../../shared/locales/overview.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
 import { listedLoadText } from '../../../shared/overview/listed-load.ts'
-import type { CapacityView } from '../../../shared/results/capacity.ts'
+import { searchKind, type CapacityView } from '../../../shared/results/capacity.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { headlineFailureRate } from '../../../shared/results/failed-requests.ts'
 import type { Run } from '../../../shared/results/run.ts'
@@ -40,9 +40,7 @@ export function searchLine({ id, taskName, levels, runs }: SearchEntry, view: Ca
   const mark = runs.some(({ endedAt }) => endedAt === null) ? '●' : '↗'
   const load = view === undefined ? '' : passedLoadText(view, wordsIn('en', searchText))
   const count = view?.holds.length ?? levels.length
-  const kind = `${view?.levels === undefined ? 'capacity' : 'sweep'}, ${count} level${count === 1 ? '' : 's'}`.padEnd(
-    WIDTH.time + WIDTH.errors + 6,
-  )
+  const kind = `${searchKind(view)}, ${count} level${count === 1 ? '' : 's'}`.padEnd(WIDTH.time + WIDTH.errors + 6)
   const time = localTime(view?.startedAt ?? first.startedAt)
   return `${mark} ${shortId(id)}  ${time}  ${load.padStart(WIDTH.load)}  ${kind}  ${nameOf(taskName, first)}`
 }

@@ -33,7 +33,7 @@ type Redirect = Pick<LaneResponse, 'status' | 'body'> & { head: Buffer }
 /** What happens with every response: its cookies are stored, and it leads to a redirect or goes to the owner of its flight. */
 export class FlightResponses {
   readonly #parts: FlightResponseParts
-  readonly #exchange: Exchange = { n: 0, status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
+  readonly #exchange: Exchange = { ...NO_RESPONSE }
 
   constructor(parts: FlightResponseParts) {
     this.#parts = parts

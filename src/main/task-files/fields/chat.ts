@@ -1,5 +1,6 @@
 import { objectFields } from '../../../shared/environments/task-urls.ts'
 import type { Problem } from '../../../shared/errors.ts'
+import { jsonIfValid } from '../../../shared/if-valid.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { mergedHeaders } from '../../../shared/task/request/header-name.ts'
 import { jsonTemplate } from '../../../shared/task/schema/parts/json-template.ts'
@@ -44,12 +45,8 @@ export function applyChatFlags(raw: RawTask, request: Fields, flags: RunFlags, p
 }
 
 function fieldsIn(body: unknown): Fields | null {
-  try {
-    const fields: unknown = JSON.parse(String(body))
-    return isRecord(fields) ? fields : null
-  } catch {
-    return null
-  }
+  const fields = jsonIfValid(String(body))
+  return isRecord(fields) ? fields : null
 }
 
 /** Completes the address of a server, and a base URL as OpenAI's clients take it. Any other path stays. */

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { defaultCheckOf } from '../../../shared/task/expressions/check.ts'
+import { defaultCheckOf, parsedChecks } from '../../../shared/task/expressions/check.ts'
 import { useText } from '../locales/use-text.ts'
 import { codeFor, isWritten } from './code/code-form.ts'
 import type { Draft } from './draft/draft.ts'
@@ -47,10 +47,11 @@ const scopes = computed<Scope[]>(() => {
 const defaultCheck = computed(() => {
   const { protocol, step } = props.draft
   const checks = scopes.value.flatMap(({ rows }) => rows.map((row) => checkText(row)))
-  const check = defaultCheckOf({ checks, request: { url: '', stream: step.request.stream || undefined } }, protocol)
-  if (check === null) return ''
-  if (protocol === 'grpc') return t('editor.defaultGrpcCheck')
-  return t(hasCodeAfter() ? 'stepCode.defaultCheck' : 'editor.defaultCheck', { status: check.slice(-3) })
+  const text = defaultCheckOf({ checks, request: { url: '', stream: step.request.stream || undefined } }, protocol)
+  if (text === null) return ''
+  const check = parsedChecks([text])[0]!
+  if (check.subject !== 'status' || check.operator === 'in') return t('editor.defaultGrpcCheck')
+  return t(hasCodeAfter() ? 'stepCode.defaultCheck' : 'editor.defaultCheck', { status: String(check.value) })
 })
 
 function hasCodeAfter(): boolean {

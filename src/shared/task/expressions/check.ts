@@ -195,7 +195,7 @@ function defaultBeside(checks: readonly Check[], { request }: CheckedTask, proto
   return request?.stream === undefined && protocol === 'http' ? DEFAULT_STATUS_CHECK : DEFAULT_STREAM_CHECK
 }
 
-function parsedChecks(expressions: readonly string[]): Check[] {
+export function parsedChecks(expressions: readonly string[]): Check[] {
   return expressions.map((text) => parseCheck(text)).flatMap((parsed) => (parsed.ok ? [parsed.check] : []))
 }
 

@@ -1,10 +1,11 @@
 import type { LogLevel } from '../../../../shared/contract/script-log.ts'
 import { msg } from '../../../../shared/messages/en/code.ts'
+import { english } from '../../../../shared/messages/message.ts'
 import { show } from '../../../../shared/suggest.ts'
 import { codeOfStep, codePlaces, flowCode, moduleCode, sharedCode } from '../../../../shared/task/code.ts'
 import { adaptersOf } from '../../../../shared/task/code/code-mentions.ts'
 import { habitsIn, type Habits } from '../../../../shared/task/code/habits.ts'
-import { DEFAULT_STREAM_CHECK, defaultCheckOf } from '../../../../shared/task/expressions/check.ts'
+import { defaultCheckOf, parsedChecks } from '../../../../shared/task/expressions/check.ts'
 import {
   ARTILLERY_ADAPTER,
   BRUNO_ADAPTER,
@@ -14,9 +15,8 @@ import {
 import type { StepSpec } from '../../../../shared/task/task.ts'
 import { stepTasks } from '../../../../shared/task/steps/steps.ts'
 import { keepsUsers } from '../../../../shared/task/users/user-rows.ts'
-import type { Exchange } from '../../measure/checks.ts'
+import { judgeOf, type Exchange } from '../../measure/checks.ts'
 import { splitRequest } from '../../transport/common/compiled-request.ts'
-import { statusText } from '../../transport/common/response-head.ts'
 import type { CompiledSteps } from '../../iteration/compile-steps.ts'
 import type { Flight } from '../../iteration/state/flight.ts'
 import type { StepFailure } from '../../iteration/state/step-failure.ts'
@@ -91,7 +91,7 @@ interface CodedStep {
   /** Null for code of the flow. */
   request(flight: Flight): StepRequest | null
   /** The default check of the status, if it is left to the time when the scripts have ended. */
-  defaultCheck: string | null
+  defaultCheck: { name: string; judge: ReturnType<typeof judgeOf> } | null
   habits: Habits
   readPause: CompiledSteps['steps'][number]['readPause']
 }
@@ -179,7 +179,7 @@ class CodedSteps implements CodeOfLane {
         }),
         habits,
         readPause: compiled.steps[i]!.readPause,
-        defaultCheck: task.code?.after === undefined ? null : defaultCheckOf(task),
+        defaultCheck: task.code?.after === undefined ? null : compiledCheck(defaultCheckOf(task)),
       }
     })
     this.#steps = [...ofTask, ...stepsOfFlowCode(spec, code, this.#habits)]
@@ -375,11 +375,10 @@ class CodedSteps implements CodeOfLane {
     if (StatusWatch.latest === run.statusWatch) StatusWatch.latest = null
     const { defaultCheck: check } = this.#steps[flight.step]!
     if (check !== null && (run.checksStatus ?? !isTested) && !isCancelled) {
-      const { status, problem } = judgedByDefault(check, exchange)
-      sink.tested?.(flight, check, problem)
+      const wrong = check.judge(exchange)
+      sink.tested?.(flight, check.name, wrong && english(wrong.message))
       const { goesOn: _, ...others }: Partial<StepFailure> = flight.failure ?? { isUntested: true }
-      if (problem !== null)
-        flight.failure = { ...others, kind: 'check', status, message: problem, hasNoResponse: false }
+      if (wrong !== null) flight.failure = { ...others, kind: 'check', ...wrong, hasNoResponse: false }
     }
     if (run.isFatal) flight.failure = { ...flight.failure!, isFatal: true }
     const { readPause } = this.#steps[flight.step]!
@@ -427,9 +426,8 @@ class CodedSteps implements CodeOfLane {
   }
 }
 
-function judgedByDefault(check: string, { status, grpc }: Exchange): { status: number; problem: string | null } {
-  if (grpc != null) return { status: 0, problem: grpc.code === 0 ? null : `grpc ${grpc.text}` }
-  return { status, problem: status < (check === DEFAULT_STREAM_CHECK ? 300 : 400) ? null : statusText(status) }
+function compiledCheck(name: string | null): CodedStep['defaultCheck'] {
+  return name === null ? null : { name, judge: judgeOf(parsedChecks([name])[0]!) }
 }
 
 function codeUserOf({ codeState }: VirtualUser): CodeUser | null {

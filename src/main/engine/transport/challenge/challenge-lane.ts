@@ -8,6 +8,7 @@ import { NOT_RESENT } from '../common/iteration-queue.ts'
 import type { AnsweredChallenge } from '../common/answered-challenge.ts'
 import type { Lane, LaneOptions, LaneSink } from '../common/lane.ts'
 import { SerialLane, type MakeConnection, type SerialConnection } from '../common/serial-lane.ts'
+import { latin1Text } from '../http1/http1-bytes.ts'
 import { Http1Connection, http1PartsOf } from '../http1/http1-connection.ts'
 import { DigestHandshake } from './digest-handshake.ts'
 import { withField, type Handshake, type HandshakeConnection } from './handshake.ts'
@@ -162,12 +163,12 @@ class ChallengeConnection extends Http1Connection implements HandshakeConnection
 
   override onHeadLines(bytes: Uint8Array, start: number, end: number): void {
     super.onHeadLines(bytes, start, end)
-    this.#head += textOf(bytes, start, end)
+    this.#head += latin1Text(bytes, start, end)
   }
 
   override onFold(bytes: Uint8Array, start: number, end: number): void {
     super.onFold(bytes, start, end)
-    this.#head = `${this.#head.trimEnd()} ${textOf(bytes, start, end)}`
+    this.#head = `${this.#head.trimEnd()} ${latin1Text(bytes, start, end)}`
   }
 
   protected override write(message: Buffer | string): number {
@@ -193,8 +194,4 @@ class ChallengeConnection extends Http1Connection implements HandshakeConnection
   get #lane(): ChallengeLane {
     return this.owner as ChallengeLane
   }
-}
-
-function textOf({ buffer, byteOffset }: Uint8Array, start: number, end: number): string {
-  return Buffer.from(buffer, byteOffset + start, end - start).toString('latin1')
 }
