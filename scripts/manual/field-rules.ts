@@ -15,6 +15,7 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
   'steps.md': ['steps'],
   'steps.md#extract-values': ['steps.extract'],
   'steps.md#headers-for-all-steps': ['headers'],
+  'steps.md#clean-up': ['steps.cleanup'],
   'steps.md#failed-steps': ['steps.onFailure'],
   'steps.md#retry': ['steps.retry'],
   'steps.md#what-steps-share-rows-cookies-and-connections': ['cookies'],

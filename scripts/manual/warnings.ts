@@ -49,6 +49,10 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'Iterations took longer than their [pacing](flow.md#pacing).',
     'The load was lower than planned. Use more users with a longer pacing, or shorter pauses.',
   ],
+  'cleanup-missed': [
+    '[Cleanup steps](steps.md#clean-up) failed or could not run, or a request that creates a record got no response.',
+    'Look for records of the run on the target. The errors of the step show why it failed.',
+  ],
   'empty-iterations': [
     'Some iterations sent no request, so the share of failures among the others is higher.',
     '`stampede try` shows which path an iteration takes.',

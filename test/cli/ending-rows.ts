@@ -324,6 +324,16 @@ export const BY_WARNING: Record<string, Row> = {
     },
     says: /2 of 2 iterations took longer than their pacing/,
   },
+  'cleanup-missed': {
+    ...warned,
+    path: '/500',
+    task: {
+      request: undefined,
+      load: { connections: 1, requests: 2 },
+      steps: [{ request: { url: 'URL' }, cleanup: true, onFailure: 'continue' }],
+    },
+    says: /Cleanup steps failed or could not run \(2\)/,
+  },
   'load-raised': {
     ...warned,
     path: '/500',

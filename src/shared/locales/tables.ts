@@ -24,6 +24,7 @@ export const tableText = {
   'rare.relogins': { en: 'New logins', 'zh-CN': '重新登录' },
   'rare.refreshes': { en: 'Refreshed logins', 'zh-CN': '刷新登录' },
   'rare.refusedRefreshes': { en: 'Refused refreshes', 'zh-CN': '被拒绝的刷新' },
+  'rare.missedCleanups': { en: 'Cleanup steps that failed or could not run', 'zh-CN': '失败或未能执行的清理步骤' },
   'rare.pacingMissed': { en: 'Iterations that took longer than their pacing', 'zh-CN': '耗时超过 pacing 的迭代' },
   'rare.failedAtEnd': { en: 'Iterations that went on after a failure', 'zh-CN': '失败后仍继续执行的迭代' },
   'rare.emptyIterations': { en: 'Iterations that sent no request', 'zh-CN': '未发送请求的迭代' },

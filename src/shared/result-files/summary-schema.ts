@@ -341,6 +341,7 @@ const results = {
     sentWith: z.record(text, count).optional(),
     failedAtEnd: count.optional(),
     emptyIterations: count.optional(),
+    missedCleanups: count.optional(),
     pacingMissed: count.optional(),
     unstartedUsers: count.optional(),
     stoppedUsers: count.optional(),

@@ -100,6 +100,7 @@ export const WARNING_KINDS = [
   'rate-limit',
   'slow-part',
   'pacing-missed',
+  'cleanup-missed',
   'empty-iterations',
   'queue',
   'users-late',

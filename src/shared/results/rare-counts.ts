@@ -49,6 +49,8 @@ export interface RareCounts {
   unsentAtEnd?: number
   /** Completed iterations that `cutOff` or a rate limit has ended before their last step. */
   cutShort?: number
+  /** Steps with `cleanup` that failed or could not run, also because the request that creates got no response. */
+  missedCleanups?: number
   queues?: QueueCounts[]
   rateLimits?: LimitCounts[] | undefined
   /** Where the requests that followed redirects have ended. */
@@ -81,6 +83,7 @@ export const RARE_COUNT_NAMES = [
   'lateUsers',
   'unsentAtEnd',
   'cutShort',
+  'missedCleanups',
 ] as const
 
 /** Returns the sums that are not zero. */

@@ -389,6 +389,8 @@ export interface StepSpec extends Switchable, StepCode {
    * login, for example with a refresh token.
    */
   once?: 'user' | 'refresh' | 'leave' | 'setup' | 'teardown'
+  /** Also executed if its iteration ends before it, and only with values of that iteration. */
+  cleanup?: true
   /** Sends the same request again after some statuses. `true` stands for the defaults. */
   retry?: true | RetrySpec
   /** The step does not follow redirects, although the task does. */

@@ -30,6 +30,7 @@ const steps = [
     thinkTime: '1s-2s',
     rateLimit: ['api', 'wave'],
     onFailure: 'continue',
+    cleanup: true,
     retry: { status: [429, 502], times: 2, backoff: '2s' },
     embedded: { match: '.*', exclude: '.*gif', parallel: 2, onFailure: 'ignore', cache: 'user', revalidate: true },
   },

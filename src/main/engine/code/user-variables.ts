@@ -79,7 +79,10 @@ export class UserVariables implements UserValues, ScopeOwner {
   changed(scope: SetupScope, name: string, value: unknown): void {
     this.#onChange?.()
     const text = textIfAny(value)
-    if (text !== null) this.#sink.variableSet?.(this.flight, name, text)
+    if (text !== null) {
+      this.#sink.variableSet?.(this.flight, name, text)
+      this.#iteration.ledger?.provided(name)
+    }
     const lostKind = text === null && value != null ? value.constructor?.name : undefined
     const isDate = value instanceof Date && !this.habits.passesAsJson
     this.#sink.variableChanged?.(this.flight, { scope, name, text, isJson: isJsonValue(value), isDate, lostKind })

@@ -13,6 +13,7 @@ import { loadChallengeLane, loadHttpLanes, loadLane } from '../transport/load-la
 import type { CreateLane } from '../transport/load-lane.ts'
 import { inSequence, compileSteps } from './compile-steps.ts'
 import type { CompiledSteps, StepSources } from './compile-steps.ts'
+import type { Cleanups } from './cleanups.ts'
 import { IterationLane } from './iteration-lane.ts'
 import type { IterationOptions } from './lane-parts.ts'
 import type { Flight } from './state/flight.ts'
@@ -124,9 +125,7 @@ export async function createIterationLane(
   const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
   const holds = await holdsOf({ spec, steps: compiled.steps, flights, sink, seed: 0, ...holding })
   const sockets = await socketsOf(lanes, { spec, requests, flights, holds: holds!, toRedirects })
-  const creators = await Promise.all(
-    lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
-  )
+  const creators = await Promise.all(lanes.map(async (one) => (one === 'websocket' ? sockets!.create : loadLane(one))))
   const toFiles = withGuard(toSteps, { mayReach: options.mayLoadFrom ?? (async () => false) })
   const createGuarded =
     files > 0 || compiled.follow || code !== undefined || findsServers(spec) ? await loadHttpLanes() : null
@@ -146,6 +145,7 @@ export async function createIterationLane(
     waits,
     links: findsServers(spec) ? requests : undefined,
     holds,
+    cleanups: await cleanupsOf(spec, compiled, sink),
     closeSockets: sockets?.iterationEnded,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>
@@ -164,6 +164,15 @@ async function socketsOf(lanes: readonly LaneName[], parts: SocketLaneParts): Pr
 async function holdsOf(parts: Omit<HoldParts, 'timers'>): Promise<Holds | undefined> {
   if (!holdsConnections(parts.spec)) return undefined
   return new (await import('./holds.ts')).Holds({ ...parts, timers: SYSTEM_TIMERS })
+}
+
+async function cleanupsOf(
+  spec: StepsWorkload,
+  compiled: CompiledSteps,
+  sink: IterationSink,
+): Promise<Cleanups | undefined> {
+  if (!spec.steps.some(({ cleanup }) => cleanup)) return undefined
+  return new (await import('./cleanups.ts')).Cleanups(spec, compiled, sink)
 }
 
 /** @param withLogin creates the lanes of requests that have a login, instead of `usual`. */

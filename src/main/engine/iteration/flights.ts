@@ -75,7 +75,9 @@ export class Flights {
   }
 
   mustStop({ user, iteration }: Flight, now: number): boolean {
-    return this.#parts.options.maySend?.(now) === false || this.#users.mustStop(user, now, iteration.isLeaving)
+    if (this.#parts.options.maySend?.(now) === false) return true
+    // What a user has created is its own to remove, also after it has moved.
+    return !iteration.isCleaning && this.#users.mustStop(user, now, iteration.isLeaving)
   }
 
   /** Sends the request that a redirect asks for, or that code has made, or else that of the step. */

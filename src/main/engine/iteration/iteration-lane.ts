@@ -1,6 +1,7 @@
 import { SYSTEM_TIMERS, type Timers } from '../schedule/pacer.ts'
 import { UserPool } from '../schedule/user-pool.ts'
 import type { Lane } from '../transport/common/lane.ts'
+import type { Cleanups } from './cleanups.ts'
 import { Flights } from './flights.ts'
 import { WAITING } from './flow/flow-instructions.ts'
 import { ThinkQueue } from './flow/think-queue.ts'
@@ -14,6 +15,9 @@ import { ParallelSteps, type Stop } from './state/parallel-steps.ts'
 import { VirtualUser } from './state/virtual-user.ts'
 import type { CodeOfLane } from './step-code.ts'
 import { StepExecutor } from './step-executor.ts'
+
+/** How long iterations have for their `cleanup` steps when their time is over. Half of it is for the requests in flight. */
+const CLEAN_WITHIN_MS = 30_000
 
 /**
  * Leads virtual users through their iterations: which step is next, one after the other or in parallel, and when.
@@ -32,6 +36,8 @@ export class IterationLane implements Lane {
   readonly #thinking: ThinkQueue
   /** Null without `once: leave` steps. */
   readonly #leaving: LeavingUsers | null
+  /** Undefined without `cleanup` steps. */
+  readonly #cleanups: Cleanups | undefined
   #active = 0
   #pausing = 0
   #isCutOff = false
@@ -45,12 +51,25 @@ export class IterationLane implements Lane {
     this.#leaving = parts.compiled.leave === undefined ? null : this.#createLeaving(parts.compiled.leave)
     this.#flights = new Flights(parts, this.users)
     this.#steps = new StepExecutor(parts, this.#flights, {
-      stepOver: (flight, pauseMs, stops, now, dueAt) =>
-        flight.isMain
-          ? this.#continue(flight.iteration, pauseMs, stops, now, dueAt)
-          : this.#parallelStepOver(flight, pauseMs, stops, now),
-      retryAt: ({ slot }, at) => this.#thinking.add(slot, at),
-      stepCancelled: (flight) => (flight.isMain ? this.#cancelled(flight.iteration) : this.#parallelCancelled(flight)),
+      stepOver: (flight, pauseMs, stops, now, dueAt) => {
+        this.#cleanups?.ended(flight)
+        if (flight.isMain) this.#continue(flight.iteration, pauseMs, stops, now, dueAt)
+        else this.#parallelStepOver(flight, pauseMs, stops, now)
+      },
+      retryAt: (flight, at) => {
+        this.#cleanups?.refused(flight)
+        this.#thinking.add(flight.slot, at)
+      },
+      stepCancelled: (flight) => {
+        this.#cleanups?.cancelled(flight)
+        if (flight.isMain) this.#cancelled(flight.iteration)
+        else this.#parallelCancelled(flight)
+      },
+    })
+    this.#cleanups = parts.cleanups
+    this.#cleanups?.attach({
+      mainOf: (iteration) => this.#mainOf(iteration),
+      send: (iteration, now) => this.#startNext(this.#mainOf(iteration), now, now),
     })
     parts.waits?.attach({
       users: this.users,
@@ -124,12 +143,31 @@ export class IterationLane implements Lane {
     this.#flights.tick(now)
     this.#thinking.sweep(now)
     this.holds?.tick(now)
+    this.#cleanups?.start(now, this.users.hasMoved)
     if (this.#leaving === null) return
     if (this.users.hasMoved) {
       this.#thinking.wakeEarly((slot) => this.users.mustStop(this.#parts.flights[slot]!.user, now), now)
       this.#parts.waits?.endSkippedTurns((user) => this.users.mustStop(user, now))
     }
     this.#leaving.start(now)
+  }
+
+  windDown(now: number, sinceMs: number): boolean {
+    const cleanups = this.#cleanups
+    if (cleanups === undefined) return false
+    if (!cleanups.isWindingDown) {
+      cleanups.isWindingDown = true
+      this.#thinking.wakeEarly((slot) => this.#isCutNow(this.#parts.flights[slot]!), now)
+    }
+    cleanups.isOverdue = sinceMs >= CLEAN_WITHIN_MS
+    // Lanes can only cancel all of their requests, so those that hang wait for the ones that matter.
+    const mayCancel = sinceMs >= CLEAN_WITHIN_MS / 2 || (!cleanups.isBusy && (this.leaving ?? 0) === 0)
+    if (cleanups.isOverdue || (mayCancel && this.#active > cleanups.size)) this.cancel(now)
+    return this.#active > 0
+  }
+
+  #isCutNow({ isActive, iteration }: Flight): boolean {
+    return this.#cleanups?.isWindingDown === true && isActive && !iteration.isCleaning && !iteration.isLeaving
   }
 
   cancel(now: number): void {
@@ -139,6 +177,7 @@ export class IterationLane implements Lane {
     for (const { isMain, iteration } of paused) if (isMain && !iteration.isActive) this.#makeFree(iteration)
     this.#pausing = 0
     this.#flights.cancelAll()
+    this.#cleanups?.start(now)
   }
 
   cancelRetriesAfter(at: number, now: number): void {
@@ -147,7 +186,8 @@ export class IterationLane implements Lane {
   }
 
   #isRetryTooLate(flight: Flight): boolean {
-    return awaitsRetry(flight) && !flight.iteration.isLeaving && flight.attempts!.dueAt > this.#retriesEndAt
+    const { isLeaving, isCleaning } = flight.iteration
+    return awaitsRetry(flight) && !isLeaving && !isCleaning && flight.attempts!.dueAt > this.#retriesEndAt
   }
 
   close(): void {
@@ -194,7 +234,7 @@ export class IterationLane implements Lane {
 
   #first(iteration: Iteration, dueAt: number): void {
     iteration.beginPause(dueAt)
-    iteration.step = this.#parts.compiled.first(iteration)
+    iteration.step = (this.#cleanups ?? this.#parts.compiled).first(iteration)
     if (iteration.step < 0) this.#end(iteration, dueAt, iteration.pauseMs)
     else if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, dueAt + iteration.pauseMs)
     else this.#start(iteration, dueAt, dueAt)
@@ -203,7 +243,9 @@ export class IterationLane implements Lane {
   /** Starts a later step or attempt, unless sending is no longer allowed. */
   #startNext(flight: Flight, dueAt: number, now: number): void {
     const { iteration, isMain, attempts } = flight
-    if (this.#flights.mustStop(flight, now) || this.#isRetryTooLate(flight)) this.#flights.cancel(flight)
+    if (this.#flights.mustStop(flight, now) || this.#isRetryTooLate(flight) || this.#isCutNow(flight))
+      this.#flights.cancel(flight)
+    else if (iteration.isCleaning) this.#start(iteration, dueAt, now)
     else if (isMain && iteration.lossStops !== false) this.#stopForLoss(iteration, now)
     else if (isMain && this.holds?.isTooLate(iteration, this.#parts.compiled.program)) this.#endEarly(iteration, now)
     else if (this.#isCutOff && !iteration.isLeaving) this.#giveUp(flight)
@@ -219,7 +261,7 @@ export class IterationLane implements Lane {
     if (iteration.step === WAITING) return this.#parts.waits!.start(flight, dueAt)
     flight.moveTo(iteration)
     const hasHadTurn = this.#parts.compiled.relogin?.resumesStep(iteration) === true && !awaitsRetry(flight)
-    if (hasHadTurn) this.#begin(flight, dueAt, now)
+    if (hasHadTurn || iteration.isCleaning) this.#begin(flight, dueAt, now)
     else this.#passLimits(flight, dueAt, now)
   }
 
@@ -238,9 +280,13 @@ export class IterationLane implements Lane {
     const { iteration } = flight
     if (relogin !== undefined && flight.isMain && !awaitsRetry(flight) && relogin.replacesStep(flight, now))
       return this.#start(iteration, dueAt, now)
-    if (flight.step < steps.length) return this.#steps.execute(flight, dueAt, now)
+    if (flight.step < steps.length) {
+      this.#cleanups?.began(flight)
+      return this.#steps.execute(flight, dueAt, now)
+    }
     const { maxAtOnce = () => Infinity } = this.#parts
-    const group = program!.parallelSteps(program!.groups[flight.step - steps.length]!, iteration)
+    const all = program!.parallelSteps(program!.groups[flight.step - steps.length]!, iteration)
+    const group = this.#cleanups?.withoutSkipped(all, iteration) ?? all
     iteration.parallel = new ParallelSteps(group, dueAt, (step) => this.#flights.stepLanes[step], maxAtOnce)
     this.#startParallel(iteration, now)
   }
@@ -323,14 +369,21 @@ export class IterationLane implements Lane {
     let stops = stepStops || iteration.lossStops
     if (stops === 'user') [iteration.user.isStopped, stops] = [true, 'at-once']
     if (iteration.isLeaving) return this.#leaving!.continue(flight, stops !== false, now)
-    iteration.beginPause(dueAt, stops === 'at-once' ? 0 : pauseMs)
     const chosen = this.#steps.code?.next(flight)
-    const next = stops ? -1 : (compiled.relogin?.next(flight) ?? chosen ?? compiled.next(iteration))
+    if (iteration.isCleaning) return this.#cleanups!.continue(flight, stepStops, now)
+    iteration.beginPause(dueAt, stops === 'at-once' ? 0 : pauseMs)
+    const next = stops ? -1 : (compiled.relogin?.next(flight) ?? this.#nextInOrder(iteration, chosen))
     if (next < 0) return this.#end(iteration, now, iteration.pauseMs, stops)
     iteration.step = next
-    if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, dueAt + iteration.pauseMs)
+    if (iteration.pauseMs > 0 && !this.#isCutNow(flight)) this.#thinking.add(iteration.slot, dueAt + iteration.pauseMs)
     else this.#startNext(flight, dueAt, now)
     sink.idle(now)
+  }
+
+  /** @param chosen the step that code has chosen. Code that ends the iteration leaves its `cleanup` steps to be done. */
+  #nextInOrder(iteration: Iteration, chosen: number | undefined): number {
+    const next = chosen ?? this.#parts.compiled.next(iteration)
+    return this.#cleanups === undefined || chosen === -1 ? next : this.#cleanups.reach(iteration, next)
   }
 
   #end(iteration: Iteration, now: number, thinkMs: number, stops: Stop = false): void {
@@ -338,6 +391,17 @@ export class IterationLane implements Lane {
     const endsEarly = pausesUsers && stops !== 'at-once' && (stops || iteration.loopFailure !== null)
     const skippedMs = endsEarly ? (compiled.skippedPauses?.(iteration) ?? 0) : 0
     iteration.skippedTurns = endsEarly ? compiled.skippedTurns?.(iteration) : undefined
+    const cleansUp = this.#cleanups?.add(
+      iteration,
+      (at) => this.#pauseAfter(iteration, at, thinkMs, skippedMs, stops),
+      // The end of the load cuts many iterations at once.
+      iteration.step === WAITING ? undefined : now,
+    )
+    if (cleansUp !== true) this.#pauseAfter(iteration, now, thinkMs, skippedMs, stops)
+  }
+
+  #pauseAfter(iteration: Iteration, now: number, thinkMs: number, skippedMs: number, stops: Stop): void {
+    const { pausesUsers, compiled } = this.#parts
     // Users who only execute code must not keep the thread busy.
     const leastMs = this.#steps.code !== null && iteration.sentAt === 0 ? 1 : 0
     const pauseMs = Math.max(leastMs, thinkMs + skippedMs, compiled.pacing?.(iteration, now, thinkMs) ?? 0)
@@ -394,8 +458,14 @@ export class IterationLane implements Lane {
   }
 
   #cancelled(iteration: Iteration): void {
+    if (iteration.isLeaving) this.#leaving!.cancel(this.#mainOf(iteration), this.#timers.now())
+    else if (iteration.isCleaning) this.#cleanups!.postpone(iteration)
+    else if (this.#cleanups?.add(iteration, () => this.#countCancelled(iteration)) !== true)
+      this.#countCancelled(iteration)
+  }
+
+  #countCancelled(iteration: Iteration): void {
     const { sink } = this.#parts
-    if (iteration.isLeaving) return this.#leaving!.cancel(this.#mainOf(iteration), this.#timers.now())
     if (iteration.isUnderway || iteration.sentAt > 0 || iteration.pauseMs > 0) sink.cancelled(iteration)
     else sink.dropped(iteration)
     iteration.isActive = false

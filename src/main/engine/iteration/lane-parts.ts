@@ -3,6 +3,7 @@ import type { Timers } from '../schedule/pacer.ts'
 import type { UserPlan } from '../schedule/user-pool.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { Lane, LaneOptions, LaneSink, MayReach } from '../transport/common/lane.ts'
+import type { Cleanups } from './cleanups.ts'
 import type { CompiledSteps } from './compile-steps.ts'
 import type { FlowWaits } from './flow/flow-waits.ts'
 import type { Holds } from './holds.ts'
@@ -55,6 +56,7 @@ export interface IterationLaneParts {
   createCode?: ((send: LaneOfCode['send']) => CodeOfLane) | undefined
   waits?: FlowWaits | undefined
   holds?: Holds | undefined
+  cleanups?: Cleanups | undefined
   timers?: Timers
   /** Closes the WebSockets of an iteration that has ended or was cancelled. */
   closeSockets?: ((slot: number) => void) | undefined

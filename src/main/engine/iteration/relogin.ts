@@ -39,8 +39,9 @@ export class Relogin {
   /** Replaces the step that is due with a refresh or the login if the last one is too old. Returns whether it has. */
   replacesStep(flight: Flight, now: number): boolean {
     const { iteration } = flight
-    const { user, interruption, isLeaving } = iteration
-    const isTooOld = user.isPrepared && now - user.loggedInAt >= this.#afterMs
+    const { user, interruption, isLeaving, isCleaning } = iteration
+    // An iteration may have ended in the middle of a new login.
+    const isTooOld = user.isPrepared ? now - user.loggedInAt >= this.#afterMs : isCleaning
     if (!isTooOld || isLeaving || interruption !== null) return false
     interrupt(iteration)
     iteration.step = this.next(flight)!

@@ -103,7 +103,10 @@ export class StepResponses {
         if (problem === null) continue
         failure ??= problem
         if (flight.values.get(place) !== null) flight.user.noteMissing(place)
-      } else keepValueTokens(flight.user, extractor.name, found, login?.includes(place) === true)
+      } else {
+        keepValueTokens(flight.user, extractor.name, found, login?.includes(place) === true)
+        flight.iteration.ledger?.provided(place)
+      }
       flight.values.set(place, found)
     }
     return failure

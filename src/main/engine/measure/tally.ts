@@ -58,6 +58,7 @@ export class LiveTally {
   lateUsers = 0
   unsentAtEnd = 0
   cutShort = 0
+  missedCleanups = 0
   rateLimits: LimitCounts[] | undefined
   bytesSent = 0
   bytesReceived = 0
@@ -186,7 +187,7 @@ export class LiveTally {
     this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
     this.rateLimits = undefined
     this.punctualUsers = this.lateUsers = this.unsentAtEnd = this.cutShort = 0
-    this.stoppedUsers = this.unreadMessages = 0
+    this.stoppedUsers = this.unreadMessages = this.missedCleanups = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)

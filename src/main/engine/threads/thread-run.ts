@@ -495,8 +495,10 @@ export class ThreadRun {
     )
     // Cancelling would also hit the logouts that are in flight.
     const marginMs = (lane.leaving ?? 0) > 0 ? TIMEOUT_MARGIN_MS : 0
-    if (recorder.outstanding > 0 && nowMs >= untilMs + marginMs) lane.cancel(now)
-    else if (recorder.outstanding > 0) return false
+    if (recorder.outstanding > 0) {
+      if (nowMs < untilMs || lane.windDown?.(now, nowMs - untilMs) === true || nowMs < untilMs + marginMs) return false
+      lane.cancel(now)
+    }
     if (lane.leaving !== undefined) this.#leavingFromMs = Math.min(this.#leavingFromMs, nowMs)
     lane.dismiss?.(now, nowMs >= this.#leavingFromMs + LEAVE_WITHIN_MS)
     if ((lane.leaving ?? 0) > 0) return false

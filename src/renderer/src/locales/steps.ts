@@ -161,6 +161,10 @@ export const stepText = {
   'steps.name': { en: 'Name', 'zh-CN': '名称' },
   'steps.think': { en: 'Think time', 'zh-CN': '思考时间' },
   'steps.weight': { en: 'Weight', 'zh-CN': '权重' },
+  'steps.cleanup': {
+    en: 'Cleans up: also execute it after a failure or a stop',
+    'zh-CN': '清理步骤：失败或停止后也执行',
+  },
   'steps.onFailure': { en: 'On failure', 'zh-CN': '失败时' },
   'steps.failure.stop': { en: 'stop', 'zh-CN': '停止' },
   'steps.failure.continue': { en: 'continue', 'zh-CN': '继续' },

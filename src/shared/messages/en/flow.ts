@@ -107,6 +107,11 @@ export const flow = {
     'The load was about {part} lower than planned: {n} of the users started up to {time} late, because their machine learned of the start late.',
   'users.ranOutEarly':
     'The load was about {part} lower than planned: {n} of the users sat idle for up to {time}, because their machine had finished its part of the iterations or unique rows before the other machines.',
+  'cleanup.withOnce': 'A step with "once: {once}" is no part of each iteration, so it cannot clean up after one.',
+  'cleanup.removeOne': 'Remove cleanup or once.',
+  'cleanup.weighted': 'With stepOrder: weighted, an iteration has only one step, so there is nothing to clean up.',
+  'cleanup.useChoose': 'Write a flow instead: choose: [{ weight: 3, do: [create, delete] }, …].',
+  'cleanup.missed': 'Cleanup steps failed or could not run ({n}), so records may be left on the target.',
   'leave.inFlow': 'The step {name} runs when a user leaves, so it cannot be part of the flow.',
   'leave.repeated':
     'The step {name} logs out in each iteration, but each user logs in only once. Its later iterations have no session.',

@@ -95,6 +95,11 @@ export const flow: Record<keyof typeof english, string> = {
   'users.startedLate': '负载比计划低约{part}：{n}个用户最多晚启动了{time}，因为其所在机器较晚才收到开始指令。',
   'users.ranOutEarly':
     '负载比计划低约{part}：{n}个用户最多空闲了{time}，因为其所在机器先于其他机器用完了分到的迭代次数或不可重复的数据行。',
+  'cleanup.withOnce': '带有 "once: {once}" 的步骤不属于每次迭代，因此不能为迭代做清理。',
+  'cleanup.removeOne': '请删除 cleanup 或 once。',
+  'cleanup.weighted': '使用 stepOrder: weighted 时，每次迭代只有一个步骤，没有需要清理的内容。',
+  'cleanup.useChoose': '请改用 flow：choose: [{ weight: 3, do: [create, delete] }, …]。',
+  'cleanup.missed': '有清理步骤失败或未能执行（{n} 次），目标上可能留有记录。',
   'leave.inFlow': '步骤 {name} 在用户离开时执行，因此不能放在流程中。',
   'leave.repeated': '步骤 {name} 在每次迭代中都会退出登录，但每个用户只登录一次，因此之后的迭代没有会话。',
   'leave.useOnce': '请为该步骤设置 "once: leave"，并将它从流程中移除。它会在用户离开时执行。',

@@ -66,6 +66,10 @@ export function failedLogouts({ spec, results: { steps } }: Ended): Message | nu
     : msg('leave.failed', { name: step.name, n: count(step.failed), users: count(step.requests) })
 }
 
+export function missedCleanups({ results: { requests } }: Ended): Message | null {
+  return requests.missedCleanups === undefined ? null : msg('cleanup.missed', { n: count(requests.missedCleanups) })
+}
+
 /** Sessions end now and then. A task that keeps sending its first refresh token has every second refresh refused. */
 const USUALLY_REFUSED = 0.25
 

@@ -29,6 +29,7 @@ import {
   slowedUsers,
   lateForMoment,
   raisedByFailures,
+  missedCleanups,
   refusedRefreshes,
   retriedRequests,
   unplannedUsers,
@@ -95,6 +96,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['extra-replies', ofWorkload(manyExtraReplies)],
   ['failed-steps', ofWorkload(continuedSteps)],
   ['failed-steps', ofWorkload(failedLogouts)],
+  ['cleanup-missed', ofWorkload(missedCleanups)],
   ['teardown-missing', missingTeardown],
 ]
 

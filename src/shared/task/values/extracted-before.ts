@@ -26,7 +26,7 @@ export function extractedByStepsBefore(
 ): Pick<KnownNames, 'step' | 'maybe'>[] {
   const lasting = lastingValues(steps)
   const values = flow === undefined ? null : valuesInFlow(flow, steps, ofCode)
-  return steps.map(({ name, once }, i) => {
+  return steps.map(({ name, once, cleanup }, i) => {
     const before = steps.slice(0, i)
     if (once === 'user') return { step: [...lastingValues(steps, ['setup']), ...lastingValues(before, ['user'])] }
     if (once === 'refresh') return { step: [...lasting, ...lastingValues(before, ['refresh'])] }
@@ -41,6 +41,8 @@ export function extractedByStepsBefore(
     if (values === null) return { step: [...lasting, ...extractedIn(before.filter((step) => step.once === undefined))] }
     const known = values.get(name)
     // A step that the flow never executes is reported elsewhere. Here it may use all values, to avoid more problems.
-    return known === undefined ? { step: extractedIn(steps) } : { step: [...known.always], maybe: [...known.sometimes] }
+    if (known === undefined) return { step: extractedIn(steps) }
+    // A cleanup step is skipped without its values.
+    return cleanup ? { step: [...known.sometimes] } : { step: [...known.always], maybe: [...known.sometimes] }
   })
 }

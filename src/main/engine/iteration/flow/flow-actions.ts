@@ -59,7 +59,7 @@ export function compileAction(
   const [place, typeAt] = [context.placeOf(name), context.placeOf(typeNameOf(name))]
   const value = 'set' in action ? compileValue(action.value, seed, context) : compileCounter(action, context)
   const type = 'set' in action ? typeOfTemplate(action.value, context.values) : () => typeOfCounter(action)
-  return { do: 'assign', place, typeAt, type, value, data: 'count' in action ? action.rowOf : undefined }
+  return { do: 'assign', block: action, place, typeAt, type, value, data: 'count' in action ? action.rowOf : undefined }
 }
 
 /** A list that is never emptied would otherwise fill the memory. */
@@ -81,7 +81,7 @@ function compileAppend(action: { append: string; value: string }, seed: number, 
     if (list.length + item.length > MAX_LIST_CHARACTERS) return null
     return /^\[\s*\]$/.test(list) ? `[${item}]` : `${list.slice(0, -1)},${item}]`
   }
-  return { do: 'assign', place, typeAt, type: () => VALUE_TYPES.json, value, data: undefined }
+  return { do: 'assign', block: action, place, typeAt, type: () => VALUE_TYPES.json, value, data: undefined }
 }
 
 /** With leading zeros, it is a text. */
@@ -93,6 +93,7 @@ function compileTake(take: Take, { placeOf }: ValueNames): WaitInstruction {
   const [place, typeAt] = [placeOf(take.as), placeOf(typeNameOf(take.as))]
   const store = (iteration: Iteration, { text, type }: QueueItem): void => {
     iteration.values.set(place, text)
+    iteration.ledger?.provided(place)
     if (typeAt >= 0) iteration.values.set(typeAt, type ?? null)
   }
   return { do: 'take', queue: take.take, waitMs: waitMsOf(take), name: take.as, store }

@@ -1,5 +1,5 @@
 import type { TypeOf } from '../../request/variable-types.ts'
-import type { Transaction } from '../../../../shared/task/task.ts'
+import type { FlowBlock, Transaction } from '../../../../shared/task/task.ts'
 import type { ThinkTime } from '../../../../shared/task/steps/steps.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
 import { seededRandom } from '../../request/random-values.ts'
@@ -60,14 +60,29 @@ export type Instruction =
   | { do: 'wait'; for: WaitInstruction }
   | ({ do: 'pause'; seed: number } & Pause)
   /** `typeAt` is where the JSON type of an extracted value with the same name is kept, or −1. */
-  | { do: 'assign'; place: number; typeAt: number; type: TypeOf; value: Assignment; data: string | undefined }
+  | {
+      do: 'assign'
+      block: FlowBlock
+      place: number
+      typeAt: number
+      type: TypeOf
+      value: Assignment
+      data: string | undefined
+    }
   /** Determines how often the block up to `end` is executed, and skips it for 0. */
   | { do: 'repeat'; min: number; max: number; seed: number; end: number }
   /** Ends a repeated block. Jumps back to its start while repetitions are left. */
   | { do: 'again'; repeat: number }
   /** Begins each repetition of a loop, or leaves it. */
-  | { do: 'loop'; test: LoopTest; end: number; counts: BlockCounts }
-  | { do: 'if'; holds: (iteration: Iteration) => boolean; otherwise: number; end: number; counts: BlockCounts }
+  | { do: 'loop'; block: FlowBlock; test: LoopTest; end: number; counts: BlockCounts }
+  | {
+      do: 'if'
+      block: FlowBlock
+      holds: (iteration: Iteration) => boolean
+      otherwise: number
+      end: number
+      counts: BlockCounts
+    }
   /** `ends` are the cumulated weights of the choices, `starts` their first instructions. */
   | { do: 'choose'; ends: number[]; starts: number[]; seed: number }
   | { do: 'go'; to: number }

@@ -33,7 +33,7 @@ export class FlowProgram {
   watcher: TransactionWatcher | null = null
   /** Set before the first iteration, if the flow has a `put`. */
   put: ((iteration: Iteration, queue: string, item: QueueItem) => void) | null = null
-  readonly #instructions: readonly Instruction[]
+  readonly instructions: readonly Instruction[]
   /** Where each iteration is, by its slot. */
   readonly #positions: Position[] = []
   readonly #counters: ActionContext['counters'] = new Map()
@@ -70,7 +70,7 @@ export class FlowProgram {
             }),
     })
     this.groups = groups
-    this.#instructions = instructions
+    this.instructions = instructions
   }
 
   /** The first step of an iteration. */
@@ -89,6 +89,10 @@ export class FlowProgram {
   next(iteration: Iteration): number {
     const position = this.#positions[iteration.slot]!
     return this.#stepFrom(position.at + 1, position, iteration)
+  }
+
+  positionOf({ slot }: Iteration): Position {
+    return this.#positions[slot]!
   }
 
   /** Only while the step of the iteration is {@link WAITING}. */
@@ -112,14 +116,14 @@ export class FlowProgram {
   ): number {
     const position = hasBegun ? this.#positions[iteration.slot]! : this.#atStart(iteration)
     const { n } = iteration
-    return new SkippedFlow(this.#instructions, position, n, {
+    return new SkippedFlow(this.instructions, position, n, {
       ofStep: (step) => ofStep(step, numberInTurn(n, position.steps++)),
       ofWait,
     }).total()
   }
 
   #atStart({ slot }: Iteration): Position {
-    const position = (this.#positions[slot] ??= new Position(this.#instructions.length))
+    const position = (this.#positions[slot] ??= new Position(this.instructions.length))
     position.executions.fill(0)
     position.assignments.fill(0)
     position.hasPaused = false
@@ -130,8 +134,8 @@ export class FlowProgram {
 
   #stepFrom(start: number, position: Position, iteration: Iteration): number {
     const thinkMs = iteration.pauseMs
-    for (let at = start, executed = 0; at < this.#instructions.length; executed++) {
-      const instruction = this.#instructions[at]!
+    for (let at = start, executed = 0; at < this.instructions.length; executed++) {
+      const instruction = this.instructions[at]!
       if (instruction.do === 'step') {
         position.at = at
         iteration.seedNumber = numberInTurn(iteration.n, position.steps++)
@@ -174,7 +178,7 @@ export interface TransactionWatcher {
 }
 
 /** Returns the next instruction. */
-function follow(
+export function follow(
   instruction: Exclude<Instruction, { do: 'step' }>,
   at: number,
   position: Position,
@@ -254,6 +258,7 @@ function assign(instruction: Extract<Instruction, { do: 'assign' }>, position: P
   // It is read first, because a value may be set to a field of itself.
   const ofText = text === null ? undefined : type(text, iteration.n)
   iteration.values.set(place, text)
+  iteration.ledger?.provided(place)
   if (data !== undefined) (iteration.user.countedRows ??= new Map()).set(data, Math.max(1, Number(text)))
   if (typeAt >= 0) iteration.values.set(typeAt, ofText ?? null)
 }
@@ -291,13 +296,14 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
       repeat.end = program.push({ do: 'again', repeat: at })
     } else if (isLoop(part)) {
       const test = compileLoop(part, (name) => names.placeOf(name), names.conditionOf)
-      const loop = { do: 'loop' as const, test, end: 0, counts: { passed: 0, executed: 0 } }
+      const loop = { do: 'loop' as const, block: part, test, end: 0, counts: { passed: 0, executed: 0 } }
       const at = program.push(loop) - 1
       compileRound(part, program, names)
       loop.end = program.push({ do: 'go', to: at })
     } else if ('if' in part) {
       const branch = {
         do: 'if' as const,
+        block: part,
         holds: names.conditionOf(part.if),
         otherwise: 0,
         end: 0,

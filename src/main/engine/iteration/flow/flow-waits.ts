@@ -98,7 +98,7 @@ export class FlowWaits {
     const { n, step } = flight
     this.#limits.pass(flight, limits, dueAt, (at) => {
       // It may have been cancelled at the end of the run.
-      if (!flight.isActive || flight.n !== n || flight.step !== step) return
+      if (!flight.isActive || flight.iteration.isCleaning || flight.n !== n || flight.step !== step) return
       if (at === null || this.#isRemoved(flight.iteration, at)) this.#lane.giveUp(flight)
       else goOn(at)
     })
@@ -171,6 +171,7 @@ export class FlowWaits {
 
   #goOn(iteration: Iteration, dueAt: number, givesUp: boolean): void {
     // It may have been cancelled at the end of the run.
-    if (iteration.isActive && iteration.step === WAITING) this.#lane.goOn(iteration, dueAt, givesUp)
+    if (iteration.isActive && !iteration.isCleaning && iteration.step === WAITING)
+      this.#lane.goOn(iteration, dueAt, givesUp)
   }
 }

@@ -52,6 +52,7 @@ function compileForEach(loop: Extract<Loop, { forEach: string }>, placeOf: (name
     const item = left[iteration.slot]!.pop()
     if (item === undefined) return false
     iteration.values.set(to, valueOf(item))
+    iteration.ledger?.provided(to)
     if (typeAt >= 0) iteration.values.set(typeAt, item.startsWith('"') ? VALUE_TYPES.string : VALUE_TYPES.json)
     return true
   }

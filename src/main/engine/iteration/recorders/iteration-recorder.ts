@@ -338,6 +338,11 @@ class IterationRecorder implements IterationSink {
     this.#recorder.cancelled(dueAt, sentAt)
   }
 
+  /** What the warm-up leaves behind counts too. */
+  cleanupMissed(): void {
+    this.#recorder.tallyFor(Infinity).missedCleanups++
+  }
+
   dropped({ dueAt }: Iteration): void {
     this.#recorder.dropped(dueAt)
   }
@@ -541,6 +546,8 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
 
   override stepEnded(flight: Flight, now: number): void {
     super.stepEnded(flight, now)
+    // The transactions of an iteration that cleans up have ended where it has.
+    if (flight.iteration.isCleaning) return
     this.#addOutcome(flight, now)
     const { dueAt, sentAt } = flight
     if (flight.isMain) this.#addTimes(flight.iteration, now - dueAt, sentAt > 0 ? now - sentAt : 0)

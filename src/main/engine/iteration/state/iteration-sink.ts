@@ -60,6 +60,8 @@ export interface IterationSink {
   ended(iteration: Iteration, now: number, isStopped?: boolean): void
   /** Cancelled after it had begun, at the end of the grace period or because sending is no longer allowed. */
   cancelled(iteration: Iteration): void
+  /** A step with `cleanup` has failed, or cannot be executed. */
+  cleanupMissed?(): void
   /** All parallel requests of the iteration have ended. {@link stepEnded} was called for each of them. */
   parallelEnded?(iteration: Iteration, responseMs: number, serviceMs: number): void
   /** A request for one of a page's files is sent. */

@@ -1,6 +1,7 @@
 import type { Text } from '../../../../shared/messages/message.ts'
 import { lacksResponse } from '../../../../shared/results/counting/totals/answers.ts'
 import { numberInTurn } from '../../request/random-values.ts'
+import type { CleanupLedger } from './cleanup-ledger.ts'
 import type { ParallelStep, ParallelSteps, Stop } from './parallel-steps.ts'
 import type { StepFailure } from './step-failure.ts'
 import type { UserValues } from './user-values.ts'
@@ -36,6 +37,10 @@ export class Iteration {
   isActive = false
   /** It executes the `once: leave` steps of its user. */
   isLeaving = false
+  /** It has ended early, and executes the `cleanup` steps that are left. */
+  isCleaning = false
+  /** Null unless the task has such steps. */
+  ledger: CleanupLedger | null = null
   n = 0
   /** Due time, and when the first request was sent (0: not yet), `performance.now()` ms. */
   dueAt = 0

@@ -23,12 +23,13 @@ interface LeavingLane {
   release(iteration: Iteration): void
 }
 
-/**
- * A crowd logs out in this many waves, each of at least `MIN_AT_ONCE` users. All at once, it would be a spike that the
- * task has not asked for.
- */
 const WAVES = 10
 const MIN_AT_ONCE = 8
+
+/** How many users of a crowd clean up or log out at a time. All at once, they would be a spike that the task has not asked for. */
+export function waveSize(users: number): number {
+  return Math.max(MIN_AT_ONCE, users / WAVES)
+}
 
 /**
  * The users that are about to execute their `once: leave` steps, or are executing them. These steps use an `Iteration`
@@ -41,7 +42,7 @@ export class LeavingUsers implements Logouts<VirtualUser> {
   readonly #lane: LeavingLane
   readonly #waiting: VirtualUser[] = []
   #underway = 0
-  #atOnce = MIN_AT_ONCE
+  #atOnce = 0
   #isStarting = false
 
   constructor({ steps, keepsUnused }: LeaveSteps, pool: UserPool<VirtualUser>, lane: LeavingLane) {
@@ -59,7 +60,7 @@ export class LeavingUsers implements Logouts<VirtualUser> {
   add(user: VirtualUser): boolean {
     if (!user.isPrepared) return false
     this.#waiting.push(user)
-    this.#atOnce = Math.max(this.#atOnce, this.size / WAVES)
+    this.#atOnce = Math.max(this.#atOnce, waveSize(this.size))
     return true
   }
 

@@ -39,6 +39,11 @@ export interface Lane {
   tick(now: number): void
   /** Ends everything in flight (reported as `cancelled`) and waiting (reported as `dropped`). */
   cancel(now: number): void
+  /**
+   * Called again and again before {@link cancel}, to let iterations end with their `cleanup` steps. Returns whether to wait for
+   * that. @param sinceMs how long ago their time was over.
+   */
+  windDown?(now: number, sinceMs: number): boolean
   /** Closes idle connections; nothing may be sent afterwards. */
   close(): void
   /** Iterations that were sent and have not ended. */

@@ -38,7 +38,19 @@ const TABS = {
   call: ['request.message', 'request.messagePause', 'request.proto', 'request.descriptor', ...OF_STREAM],
   checks: ['checks', 'extract', 'metrics'],
   code: ['before', 'after', 'groups', 'postman'],
-  step: ['name', 'thinkTime', 'rateLimit', 'weight', 'onFailure', 'retry', 'once', 'auth', 'follow', 'embedded'],
+  step: [
+    'name',
+    'thinkTime',
+    'rateLimit',
+    'weight',
+    'onFailure',
+    'retry',
+    'once',
+    'cleanup',
+    'auth',
+    'follow',
+    'embedded',
+  ],
 } as const satisfies Record<string, readonly string[]>
 
 export type PageName = keyof typeof PAGES

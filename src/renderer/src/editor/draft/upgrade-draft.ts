@@ -96,6 +96,7 @@ function withLaterFields<Form extends WorkloadForm>(form: Form): Form {
         ({
           retry: retryForm(),
           rateLimit: '',
+          cleanup: false,
           ...(step as object),
           auth: step.auth && wholeAuth(step.auth),
         }) as StepForm,

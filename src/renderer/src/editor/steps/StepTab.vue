@@ -2,11 +2,12 @@
 import { computed } from 'vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
+import SwitchField from '../../components/SwitchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
 import { useRename } from '../fields/use-rename.ts'
-import type { StepsForm } from './step-form.ts'
+import { mayCleanUp, type StepsForm } from './step-form.ts'
 import { setOnce } from './step-order.ts'
 import { ON_FAILURE } from '../../../../shared/task/code.ts'
 import { DEFAULT_RETRY } from '../../../../shared/task/steps/retry.ts'
@@ -29,7 +30,7 @@ const retries = computed(() => (['off', 'on'] as const).map((value) => ({ value,
 <template>
   <div class="step">
     <TextField
-      class="name"
+      class="name wide"
       :model-value="step.name"
       :path="`steps[${index}].name`"
       :label="t('steps.name')"
@@ -101,6 +102,12 @@ const retries = computed(() => (['off', 'on'] as const).map((value) => ({ value,
       :label="t('steps.weight')"
       placeholder="1"
     />
+    <SwitchField
+      v-if="mayCleanUp(step, form.stepOrder === 'weighted')"
+      v-model="step.cleanup"
+      class="wide"
+      :label="t('steps.cleanup')"
+    />
   </div>
 </template>
 
@@ -112,7 +119,7 @@ const retries = computed(() => (['off', 'on'] as const).map((value) => ({ value,
   align-items: start;
   max-width: 640px;
 }
-.name {
+.wide {
   grid-column: 1 / -1;
 }
 .step :deep(.trigger) {

@@ -34,6 +34,7 @@ export interface StepForm extends Pick<StepSpec, 'before' | 'after' | 'groups' |
   retry: RetryForm
   /** `iterations`: the step is executed in every iteration. */
   once: 'iterations' | NonNullable<StepSpec['once']>
+  cleanup: boolean
   /** Null: the step inherits the authentication of its scenario or task. */
   auth: AuthForm | null
   /** False: redirects are not followed, whatever the connection settings say. */
@@ -97,6 +98,7 @@ export function stepForm(step: StepSpec): StepForm {
     onFailure: onFailure ?? 'stop',
     retry: retryForm(step.retry),
     once: once ?? 'iterations',
+    cleanup: step.cleanup === true,
     auth: ownAuthForm(auth),
     follow: follow ?? true,
     embedded: embeddedForm(embedded),
@@ -129,11 +131,17 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
     ...(step.onFailure === 'stop' ? {} : { onFailure: step.onFailure }),
     ...retryInput(step.retry),
     ...(step.once === 'iterations' ? {} : { once: step.once }),
+    ...(step.cleanup && mayCleanUp(step, weighted) && { cleanup: true }),
     ...ownAuthInput(step.auth),
     ...(step.follow ? {} : { follow: false }),
     ...embeddedInput(step.embedded),
     ...(step.disabled && { disabled: true }),
   }
+}
+
+/** Only an iteration of several steps has something to clean up. */
+export function mayCleanUp({ once }: StepForm, weighted: boolean): boolean {
+  return once === 'iterations' && !weighted
 }
 
 /** Changes the scheme of the URL, and switches off what the new protocol would refuse. */

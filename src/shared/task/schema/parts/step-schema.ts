@@ -17,6 +17,7 @@ import { protocolOf } from '../../protocol.ts'
 import { canonicalRequest, requestObject } from './request-schema.ts'
 import { retryField } from './retry-schema.ts'
 import { MAX_STEPS, MAX_THINK_MS, formatThinkTime, parseThinkTime } from '../../steps/steps.ts'
+import { cleanupProblems } from '../../values/cleanup-plan.ts'
 import { show } from '../../../suggest.ts'
 import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
 import type { StepSpec, TaskSpec } from '../../task.ts'
@@ -121,6 +122,13 @@ export const stepObject = z.strictObject({
         'user: only in the first iteration of each virtual user, before all other steps. refresh: when relogin finds a login expired, before it repeats that login. leave: when a virtual user leaves, for example to log out. setup, teardown: once before and once after the run. Values that it extracts last for all iterations.',
     })
     .optional(),
+  cleanup: z
+    .boolean()
+    .meta({
+      description:
+        'The step removes what its iteration has created. It is also executed after a failure or a stop, and is skipped if the iteration has not provided its values.',
+    })
+    .optional(),
   retry: retryField.optional(),
   follow: z
     .literal(false)
@@ -145,10 +153,11 @@ export const stepList = z.array(stepObject).min(1).max(MAX_STEPS)
 
 /** Gives every step a name and puts the keys in a fixed order. */
 export function canonicalSteps(steps: z.output<typeof stepList>): StepSpec[] {
-  return steps.map(({ name, request, disabled, ...rest }, i) => ({
+  return steps.map(({ name, request, cleanup, disabled, ...rest }, i) => ({
     name: name ?? defaultStepName(i),
     request: canonicalRequest(request),
     ...defined<object>(rest),
+    ...(cleanup === true && { cleanup }),
     ...(disabled === true && { disabled }),
   }))
 }
@@ -193,7 +202,7 @@ export function stepProblems(spec: TaskSpec): Problem[] {
     ]
     return problems.filter((problem) => problem !== false)
   })
-  return [...ofTask, ...ofSteps, ...grpcStepProblems(spec, steps)]
+  return [...ofTask, ...ofSteps, ...cleanupProblems(spec), ...grpcStepProblems(spec, steps)]
 }
 
 function readExtract(value: unknown, refuse: Refuse): Record<string, string> | undefined {
