@@ -18,6 +18,9 @@ inputs:
   fail-on:
     description: 'worse: fail if the run is clearly worse than the last one on the default branch, or cannot be compared with it. Empty: never'
     default: worse
+  tolerance:
+    description: 'How much slower the run may be, instead of the tolerances of the task, one on each line: 20% and 50ms'
+    default: ''
   comment:
     description: 'true: comment on the pull request. Needs the permission pull-requests: write'
     default: 'false'
@@ -82,6 +85,7 @@ runs:
         TASK: ${{ inputs.task }}
         TARGET_URL: ${{ inputs.target }}
         FLAGS: ${{ inputs.flags }}
+        TOLERANCE: ${{ inputs.tolerance }}
         FAIL_ON: ${{ steps.prepare.outputs.default-branch != 'true' && inputs.fail-on || '' }}
       run: |
         flags=(--baseline "$FOLDER/baseline.json")
@@ -90,6 +94,9 @@ runs:
         while IFS= read -r line; do
           if [ -n "$line" ]; then flags+=("$line"); fi
         done <<< "$FLAGS"
+        while IFS= read -r line; do
+          if [ -n "$line" ]; then flags+=(--tolerance "$line"); fi
+        done <<< "$TOLERANCE"
         if [ -n "$FAIL_ON" ] && [ ! -f "$FOLDER/baseline.json" ]; then
           echo "There is no baseline to compare with. Run this workflow on the default branch, then repeat this job." > "$FOLDER/summary.md"
           echo "::error::$(cat "$FOLDER/summary.md")"

@@ -57,6 +57,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
     node: 'all',
     config: 'all',
     app: 'all',
+    report: 'all',
     'task-files': 'all',
   },
   project: {

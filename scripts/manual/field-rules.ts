@@ -46,6 +46,7 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
   'scenarios.md#one-after-the-other': ['scenarios.load.after'],
   'checks.md#checks': ['checks', 'steps.checks'],
   'checks.md#thresholds': ['thresholds', 'abortOnFail'],
+  'comparisons.md#tolerances': ['tolerances'],
   'metrics.md': ['steps.metrics'],
 
   'variables.md': ['vars', 'env'],

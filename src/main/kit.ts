@@ -13,12 +13,25 @@ import type {
 } from './node/common/driver.ts'
 import { STRESS, stressDrivers } from './node/drivers.ts'
 import { newBoot } from './node/common/process.ts'
-import type { RunOptions, StartedRun, TaskInput, UrlInput } from './kit/run-types.ts'
+import type {
+  CapacityOptions,
+  CompareOptions,
+  ReportOptions,
+  RunOptions,
+  RunResult,
+  StartedRun,
+  TaskInput,
+  UrlInput,
+} from './kit/run-types.ts'
 import { startNode as startWith, type NodeOptions, type RunningNode } from './node/node.ts'
 import { startSentinel as watchWith, type RunningSentinel } from './node/leadership/sentinel.ts'
 import type { Strategy } from './node/shares/strategies.ts'
 import { createVitals } from './system/vitals.ts'
 import { VERSION } from '../shared/version.ts'
+import type { Entries } from './app/single-run/open-app.ts'
+import type { FullComparison as Comparison } from '../shared/compare/comparison.ts'
+import type { SearchComparison } from '../shared/overview/difference/search-change.ts'
+import type { CapacityView } from '../shared/results/capacity.ts'
 
 /**
  * Runs a load test, as `stampede run` does, and resolves with the summary that `--json` prints. Nothing is printed, and
@@ -30,18 +43,48 @@ import { VERSION } from '../shared/version.ts'
  */
 export function run(task: string | UrlInput | TaskInput, options: RunOptions = {}): StartedRun {
   const stopped = new AbortController()
-  const summary = import('./kit/run.ts').then(({ execute }) =>
-    execute(task, options, stopped.signal, {
-      cli: new URL('./cli.js', import.meta.url),
-      thread: new URL('./engine.js', import.meta.url),
-      ticker: new URL('./ticker.js', import.meta.url),
-      process: new URL('./engine-process.js', import.meta.url),
-      importer: new URL('./importer.js', import.meta.url),
-      monitor: new URL('./monitor.js', import.meta.url),
-      renderer: new URL('../renderer/', import.meta.url),
-    }),
-  )
+  const summary = import('./kit/run.ts').then(({ execute }) => execute(task, options, stopped.signal, entries()))
   return Object.assign(summary, { stop: () => stopped.abort() })
+}
+
+/**
+ * Searches the highest load that meets the thresholds of a task, as `stampede capacity` does. It begins at the load of
+ * the task. Rejects like {@link run}.
+ */
+export function capacity(task: string | UrlInput | TaskInput, options: CapacityOptions = {}): StartedRun<CapacityView> {
+  const stopped = new AbortController()
+  const view = import('./kit/run.ts').then(({ search }) => search(task, options, stopped.signal, entries()))
+  return Object.assign(view, { stop: () => stopped.abort() })
+}
+
+/** Compares 1 to 3 runs with the first one, or a search with an earlier one, as `stampede compare --json` does. */
+export function compare(searches: readonly [before: CapacityView, after: CapacityView]): Promise<SearchComparison>
+export function compare(runs: readonly RunResult[], options?: CompareOptions): Promise<Comparison>
+export async function compare(
+  results: readonly (RunResult | CapacityView)[],
+  options: CompareOptions = {},
+): Promise<unknown> {
+  return (await import('./kit/results.ts')).compareResults(results, options)
+}
+
+/** The report of a run or a search, as `stampede report` writes it. For a list, that of their comparison. */
+export async function report(
+  result: RunResult | CapacityView | readonly (RunResult | CapacityView)[],
+  options: ReportOptions = {},
+): Promise<string> {
+  return (await import('./kit/results.ts')).reportOf(result, options)
+}
+
+function entries(): Entries {
+  return {
+    cli: new URL('./cli.js', import.meta.url),
+    thread: new URL('./engine.js', import.meta.url),
+    ticker: new URL('./ticker.js', import.meta.url),
+    process: new URL('./engine-process.js', import.meta.url),
+    importer: new URL('./importer.js', import.meta.url),
+    monitor: new URL('./monitor.js', import.meta.url),
+    renderer: new URL('../renderer/', import.meta.url),
+  }
 }
 
 /**
@@ -206,14 +249,21 @@ export type { Timings } from '../shared/cluster/timings.ts'
 export type {
   Backend,
   BackendOptions,
+  CapacityOptions,
+  CapacityView,
+  CompareOptions,
+  Comparison,
   MasterDeps,
   MasterDriver,
   NodeIdentity,
   NodeNotice,
   NodeOptions,
+  ReportOptions,
   RunningNode,
   RunningSentinel,
   RunOptions,
+  RunResult,
+  SearchComparison,
   StartedRun,
   Strategy,
   TaskInput,

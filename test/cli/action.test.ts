@@ -86,6 +86,7 @@ test('the steps of the action run a task, write all results, and end with its ex
     'steps.prepare.outputs.folder': folder,
     'inputs.task': `${silent.url}orders`,
     'inputs.target': target.url,
+    'inputs.tolerance': '10% and 50ms\n',
     'inputs.flags': `--iterations=5\n--name=${name}\n\n--threshold=requests>5\n`,
     "steps.prepare.outputs.default-branch != 'true' && inputs.fail-on || ''": 'worse',
   }

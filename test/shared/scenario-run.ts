@@ -9,6 +9,7 @@ import { workloadsIn } from '../../src/shared/task/scenarios/scenarios.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import type { ScenarioSpec, TaskSpec } from '../../src/shared/task/task.ts'
 import { sample, spec, times, type Counts } from './samples.ts'
+import { withWholeWindows } from '../../src/shared/task/scenarios/scenario-parts.ts'
 
 export interface ScenarioCase extends ScenarioSpec {
   /** The counts of each second, or null if no sample arrives. */
@@ -48,7 +49,7 @@ export class ScenarioRun {
       return {
         name,
         state: { version: '1.0.0', run, load, lane: 'http1', nodes, events: [] },
-        aggregate: new RunAggregate(own, load),
+        aggregate: new RunAggregate(withWholeWindows(own, task), load),
       }
     })
     this.results = new ScenarioResults(task, this.states)

@@ -220,7 +220,7 @@ function addSweep(program: Command, entries: Entries, done: (code: number) => vo
     program
       .command('sweep')
       .hook('preAction', async (command) => {
-        const loads = (await import('./input/search-flags.ts')).sweepFlags(command.opts())
+        const loads = (await import('../app/single-run/search-flags.ts')).sweepFlags(command.opts())
         for (const [name, value] of Object.entries({ ...loads, profile: undefined, scale: undefined }))
           command.setOptionValueWithSource(name, value, 'cli')
       })
@@ -554,6 +554,11 @@ function addHistory(program: Command, _entries: Entries, done: (code: number) =>
 }
 
 /** Commands that read finished runs. */
+const TOLERANCE = [
+  '--tolerance <amounts>',
+  'accept being slower by "20% and 50ms", or "login: 50%" (default: as in the task); repeatable',
+] as const
+
 function addResults(program: Command, _entries: Entries, done: (code: number) => void): void {
   const add = (usage: string, text: string): Command =>
     addStoreFlags(
@@ -567,6 +572,7 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
     .option('-o, --out <file>', 'output file, or FORMAT=FILE (default: stdout); repeatable', collect)
     .option('--format <form>', 'html, md, junit, csv, json, k6, hgrm or stampede (default: by extension)')
     .option('--baseline <run>', 'compare with a run or a results file')
+    .option(...TOLERANCE, collect)
     .action(async (wanted: string, flags: ReportFlags) =>
       done(await (await import('./commands/results.ts')).report(wanted, flags)),
     )
@@ -575,6 +581,7 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
     .option('--details', 'also print all figures, and the settings that differ')
     .option('--json', 'print JSON')
     .option('--fail-on <verdict>', 'worse: exit with code 99 if a run is clearly worse')
+    .option(...TOLERANCE, collect)
     .option('--no-color', 'no colours')
     .action(async (wanted: string[], flags: CompareFlags) =>
       done(await (await import('./commands/results.ts')).compare(wanted, flags)),

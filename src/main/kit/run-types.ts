@@ -14,9 +14,10 @@ import type {
   UserStage,
 } from '../../shared/task/task.ts'
 import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
+import type { CapacityView } from '../../shared/results/capacity.ts'
 
 /**
- * Types for the library function `run`. A task has the same fields as in a task file, so most fields are optional, and
+ * Types for the functions of the library. A task has the same fields as in a task file, so most fields are optional, and
  * numbers can also be written as text, such as `30s` or `12k`.
  */
 
@@ -125,11 +126,10 @@ export interface ScenarioInput
 /** A task with one request in short form: the fields of `request`, `load` and `transport` are at the top level. */
 export type UrlInput = SharedFields & RequestInput & LoadInput & TransportInput
 
-export interface RunOptions extends LoadVariant {
+/** What runs and capacity searches have in common. */
+export interface LoadOptions {
   /** Aborts the run. As with `fetch`, the promise then rejects with the signal's reason. */
   signal?: AbortSignal
-  /** Called for each second of the run. If it throws or rejects, the run is stopped, and `run` rejects with the error. */
-  onSecond?: (point: Point) => unknown
   /** Judges the thresholds even if this machine was too slow for the load. By default such a run is not trustworthy. */
   allowSaturated?: boolean
   /** Name of an environment whose addresses and variables apply, as with `--environment`. */
@@ -165,8 +165,44 @@ export interface RunOptions extends LoadVariant {
     | { file: string; failedOnly?: boolean; format?: 'csv' | 'jsonl' | 'k6-json' | 'k6-csv'; limit?: string }
 }
 
-/** A run that was started. */
-export interface StartedRun extends Promise<Summary> {
-  /** Ends the run early. The promise then resolves with the summary of the run so far. */
+/** What `run` has resolved with, or the path of a result file. */
+export type RunResult = Summary | string
+
+export interface CompareOptions {
+  /** How much slower a run may be, instead of the `tolerances` of its task: `['20% and 50ms', 'login: 50%']`. */
+  tolerances?: readonly string[]
+}
+
+export interface RunOptions extends LoadOptions, LoadVariant, CompareOptions {
+  /** Called for each second of the run. If it throws or rejects, the run is stopped, and `run` rejects with the error. */
+  onSecond?: (point: Point) => unknown
+  /** Fails the run if it is worse than this one, as `--baseline … --fail-on worse` does. That shows in `ending`, not in `verdict`. */
+  baseline?: RunResult
+}
+
+export interface CapacityOptions extends LoadOptions {
+  /** What is raised. Default: the rate, but users if the task has any. */
+  by?: 'rate' | 'users'
+  /** The highest rate or number of users to try. */
+  ceiling?: string | number
+  /** Makes it a sweep of these rates or numbers of users. */
+  levels?: readonly (string | number)[]
+  /** How long to measure the answer, or each level of a sweep, at least. Default: `20s`. */
+  hold?: string | number
+  /** Called whenever the search has changed. If it throws or rejects, the search is stopped, and rejects with the error. */
+  onProgress?: (search: CapacityView) => unknown
+}
+
+export interface ReportOptions extends CompareOptions {
+  /** Default: `html`. Searches have only `html`, `md` and `json`, and comparisons of runs only the first two. */
+  format?: 'html' | 'md' | 'junit' | 'csv' | 'json' | 'k6' | 'hgrm'
+  /** The run or search to compare with. */
+  baseline?: RunResult | CapacityView
+  language?: 'en' | 'zh-CN'
+}
+
+/** A run or a search that was started. */
+export interface StartedRun<Result = Summary> extends Promise<Result> {
+  /** Ends it early. The promise then resolves with the result so far. */
   stop(): void
 }

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events'
 import { AppError } from '../../shared/errors.ts'
 import { translate } from '../../shared/locales/translate.ts'
 import { english } from '../../shared/messages/message.ts'
@@ -8,7 +9,7 @@ import { withApp, type Entries } from '../app/single-run/open-app.ts'
 import { RunWatch, type SingleTask } from '../app/single-run/run-watch.ts'
 import { textOfError } from '../../shared/error-text.ts'
 import { nearest } from '../../shared/suggest.ts'
-import type { RunOptions } from './run-types.ts'
+import type { CapacityOptions, LoadOptions, RunOptions } from './run-types.ts'
 import type { NodeLog } from '../app/request-log/node-log.ts'
 import { NO_FLAGS, type RunFlags } from '../task-files/sources/run-flags.ts'
 import { prepareTarget } from '../app/single-run/prepare-target.ts'
@@ -17,22 +18,97 @@ import { loadShape } from '../../shared/task/schema/parts/load-schema.ts'
 import { requestObject } from '../../shared/task/schema/parts/request-schema.ts'
 import { taskSchema } from '../../shared/task/schema/task-schema.ts'
 import { transportObject } from '../../shared/task/schema/parts/transport-schema.ts'
+import { defined } from '../../shared/records.ts'
+import type { CapacityView } from '../../shared/results/capacity.ts'
+import { variantOf, type LoadVariant } from '../../shared/task/load/load-variant.ts'
+import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
+import type { BaselineGate } from '../app/single-run/baseline-gate.ts'
 
 /**
  * Runs a task to its end, as the command line does, but without output. Rejects with an AppError whose message lists
  * all problems.
  * @param stopped aborting this signal ends the run early. The summary is still returned.
  */
-export async function execute(
+export function execute(task: unknown, options: RunOptions, stopped: AbortSignal, entries: Entries): Promise<Summary> {
+  const { tolerances } = options
+  const flags = tolerances === undefined ? {} : { tolerance: [...tolerances] }
+  return withTask(task, options, entries, { flags }, async (app, single) => {
+    const gate = await gateOf(options.baseline, single.prepared)
+    for (;;) {
+      const summary = await follow(app, single, options, stopped)
+      const judged = (await gate?.judge(summary, app)) ?? summary
+      if (stopped.aborted || gate?.needsAnotherRun(judged) !== true) return judged
+    }
+  })
+}
+
+/** Like {@link execute}, for a capacity search or a sweep. */
+export async function search(
   task: unknown,
-  { store = false, allowSaturated = false, ...options }: RunOptions,
+  options: CapacityOptions,
   stopped: AbortSignal,
   entries: Entries,
-): Promise<Summary> {
+): Promise<CapacityView> {
+  const { followSearch, preparedSearch } = await import('../app/single-run/follow-search.ts')
+  const { by, ceiling, levels, hold = '20s', signal, onProgress } = options
+  const flags = defined<RunFlags>({
+    ...NO_FLAGS,
+    by,
+    ceiling: ceiling?.toString(),
+    levels: levels?.join(),
+    hold: String(hold),
+  })
+  const complete = (prepared: PreparedTask): PreparedTask => preparedSearch(prepared, flags)
+  return withTask(task, options, entries, { complete }, async (app, single) => {
+    const failed = new AbortController()
+    const followed = followSearch(app, single, flags, {
+      view: (view) => void Promise.try(() => onProgress?.(view)).catch((error: unknown) => failed.abort(error)),
+      warning: (sentence) => warn(translate('en', sentence)),
+    })
+    const cancelled = AbortSignal.any([failed.signal, ...(signal ? [signal] : [])])
+    const listener = addAbortListener(
+      AbortSignal.any([cancelled, stopped]),
+      () => void followed.stop().catch(() => undefined),
+    )
+    try {
+      const view = await followed.ended
+      cancelled.throwIfAborted()
+      return view
+    } finally {
+      listener[Symbol.dispose]()
+      followed.close()
+    }
+  })
+}
+
+/** Null without a baseline. */
+async function gateOf(
+  wanted: RunOptions['baseline'],
+  { spec, environment = '' }: PreparedTask,
+): Promise<BaselineGate | null> {
+  if (wanted === undefined) return null
+  const [{ readRun }, { openGate }, { fittingBaseline }] = await Promise.all([
+    import('./results.ts'),
+    import('../app/single-run/baseline-gate.ts'),
+    import('../app/single-run/fitting-baseline.ts'),
+  ])
+  const baseline = fittingBaseline(await readRun(wanted), environment, variantOf(spec))
+  return openGate({ failOn: 'worse', baseline: '', lang: 'en' }, baseline, maskSpec(spec), warn)
+}
+
+/** Reads and stores a task, and keeps an app open while it is used. */
+async function withTask<T>(
+  task: unknown,
+  { store = false, allowSaturated = false, ...options }: LoadOptions & LoadVariant,
+  entries: Entries,
+  more: { flags?: Partial<RunFlags>; complete?: (prepared: PreparedTask) => PreparedTask },
+  use: (app: App, task: SingleTask) => Promise<T>,
+): Promise<T> {
   options.signal?.throwIfAborted()
   const { redis, workers, secret, namespace, signal } = options
   const flags = {
     ...NO_FLAGS,
+    ...more.flags,
     ...(options.environment === undefined ? {} : { environment: options.environment }),
     ...(options.env === undefined ? {} : { env: [options.env].flat() }),
     ...(options.drop === undefined ? {} : { drop: [options.drop].flat() }),
@@ -52,11 +128,11 @@ export async function execute(
   let hasRun = false
   try {
     requestLog = await openLog(options.requestLog)
-    const summary = await withApp(
+    const result = await withApp(
       flags,
       entries,
-      () => read(task, flags, entries, options),
-      async (app, prepared) => follow(app, { id: await app.store(prepared, task), prepared }, options, stopped),
+      () => read(task, flags, entries, options).then(more.complete),
+      async (app, prepared) => use(app, { id: await app.store(prepared, task), prepared }),
       {
         memoryStore: store === false,
         env,
@@ -67,7 +143,7 @@ export async function execute(
       },
     )
     hasRun = true
-    return summary
+    return result
   } catch (error) {
     if (!(error instanceof AppError) || error === signal?.reason) throw error
     throw new AppError(error.code, textOfError(error), { problems: error.problems })
@@ -82,7 +158,7 @@ async function openLog(wanted: RunOptions['requestLog']): Promise<NodeLog | unde
   return openRequestLog(typeof wanted === 'string' ? { file: wanted } : wanted, {})
 }
 
-async function read(task: unknown, flags: RunFlags, entries: Entries, variant: RunOptions): Promise<PreparedTask> {
+async function read(task: unknown, flags: RunFlags, entries: Entries, variant: LoadVariant): Promise<PreparedTask> {
   const plain = plainInput(task)
   if (!plain.ok) throw new AppError('bad-input', 'The task cannot be read:', { problems: [plain.problem] })
   const { value } = plain

@@ -143,6 +143,7 @@ function changedKeys(after: Fields, before: unknown, own: unknown, written: unkn
 function settingsOf(spec: TaskSpec): Fields {
   return {
     abortOnFail: false,
+    tolerances: [],
     monitors: [],
     tracing: false,
     ...without(withoutRepeats(spec), 'schema', 'script', 'env'),

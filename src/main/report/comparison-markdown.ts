@@ -21,10 +21,11 @@ export function comparisonMarkdown(comparison: FullComparison, language: Languag
   const words = differenceWords(language)
   const sentence = (message: MessageData, text?: string): string => translate(language, message, text)
   const differences = differencesOf(comparison, { words, sentence })
-  const runs = comparison.runs.map(({ id, name, startedAt, durationMs }, i) => {
+  const runs = comparison.runs.map(({ id, name, release, startedAt, durationMs }, i) => {
     const label = words(i === 0 ? 'diff.runBefore' : 'diff.runAfter', { letter: RUN_LETTERS[i] ?? '' })
     const facts = [
       name,
+      release ?? '',
       comparison.results[i]?.environment ?? '',
       moment(startedAt, zone),
       words('diff.lasted', { time: elapsed(durationMs) }),

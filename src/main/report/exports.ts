@@ -9,6 +9,8 @@ import type { Summary } from '../../shared/results/summary.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { jsonPieces, type Pieces, type PointPages } from './json-pieces.ts'
 import type { ReportInput } from './page/data.ts'
+import { msg as capacityMsg } from '../../shared/messages/en/capacity.ts'
+import { VERSION } from '../../shared/version.ts'
 
 export interface ExportSource {
   summary: Summary
@@ -108,6 +110,30 @@ export async function exportSearch(
   const { language, now = Date.now(), zone = ownZone(), format, baseline } = options
   if (format === 'md') return (await import('./capacity-markdown.ts')).searchMarkdown(view, language, zone, baseline)
   return (await import('./capacity-document.ts')).renderSearch(view, language, { version, madeAt: now, zone }, baseline)
+}
+
+/** A search, or its comparison with `baseline`, in a format of `--out`. Throws AppError `bad-input` for those of runs. */
+export async function searchDocument(
+  format: ExportFormat,
+  language: Language,
+  view: CapacityView,
+  baseline?: CapacityView,
+): Promise<string> {
+  if (format === 'html' || format === 'md') return exportSearch(view, VERSION, { language, format, baseline })
+  if (format !== 'json') throw new AppError('bad-input', capacityMsg('capacity.formats', { format }))
+  const { compareSearches } = await import('../../shared/overview/difference/search-change.ts')
+  return `${JSON.stringify(baseline === undefined ? view : compareSearches(baseline, view))}\n`
+}
+
+/** A comparison of runs in a format of `--out`. Throws AppError `bad-input` for the others. */
+export async function exportComparisonAs(
+  format: ExportFormat,
+  runs: readonly ComparableRun[],
+  language: Language,
+): Promise<string> {
+  if (format === 'html') return exportComparison(runs, { language })
+  if (format === 'md') return exportComparisonMarkdown(runs, { language })
+  throw new AppError('bad-input', `A comparison can be written as HTML or Markdown, not as ${format}.`)
 }
 
 function ownZone(): string {

@@ -342,6 +342,7 @@ function trend(times: Partial<Omit<Distribution, 'unit'>> & { unit: string }, co
 
 /** Null if k6 has no metric for the threshold. Empty for a script's own metric, which the threshold names as its step. */
 function k6NameOf(threshold: Threshold): string | null {
+  if (threshold.everyMs !== undefined) return null
   return threshold.metric === 'custom' ? '' : (metricOfThreshold(threshold)?.k6Name ?? null)
 }
 

@@ -1,6 +1,6 @@
 import '../../shared/locales/load-chinese.ts'
 import { translate, translateField } from '../../shared/locales/translate.ts'
-import { changeText, metricValue } from '../../shared/compare/change-text.ts'
+import { changeText, metricValue, runName } from '../../shared/compare/change-text.ts'
 import { sparkline } from '../../shared/charts/sparkline.ts'
 import { comparedParts } from '../../shared/compare/cannot-tell.ts'
 import { metricRows, partRows } from '../../shared/compare/part-rows.ts'
@@ -72,7 +72,7 @@ export function markdownOf(
     goalRows(overview, words),
     slowestRows(overview, words),
     findingRows(overview, words),
-    changeRows(overview, words),
+    changeRows(overview),
     ...tables('errors'),
     overview.waiting,
     matters.generator && generator.text !== '' ? `⚠️ ${generator.text}` : '',
@@ -110,10 +110,10 @@ function findingRows({ findings }: Overview, words: ReportWords): string {
   return rows.length === 0 ? '' : `**${words('findings.title')}**\n\n${rows.join('\n')}`
 }
 
-function changeRows({ change }: Overview, words: ReportWords): string {
+function changeRows({ change }: Overview): string {
   if (change === null) return ''
   const lines = change.changes.map(({ tone, text }) => `- ${EMOJI[tone]} ${plain(text)}`)
-  return paragraphs([`**${words('result.since')}**`, lines.join('\n'), plain(change.note)])
+  return paragraphs([`**${plain(change.title)}**`, lines.join('\n'), plain(change.note)])
 }
 
 function comparedFigures(baseline: Comparison, words: ReportWords, language: Language): string {
@@ -134,7 +134,7 @@ function comparedFigures(baseline: Comparison, words: ReportWords, language: Lan
     markdownTable(
       [
         words('report.metric'),
-        words('report.baseline', { run: baseline.runs[0]?.id.slice(-8) ?? '' }),
+        words('report.baseline', { run: plain(runName(baseline.runs[0]!)) }),
         words('report.thisRun'),
         words('report.change'),
       ],

@@ -13,7 +13,7 @@ import { mayStay } from '../task/steps/hold.ts'
 import type { SearchPlan } from '../task/running/search-plan.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
-import { formatThreshold, type Stat, type Threshold } from '../task/thresholds/threshold.ts'
+import { formatThreshold, withoutWindows, type Stat, type Threshold } from '../task/thresholds/threshold.ts'
 import { holdsAccounts, rowsOfUsers } from '../task/users/user-rows.ts'
 import { aboutTime } from '../task/scenarios/load-amount.ts'
 import { visitLength } from '../task/workload/visit-length.ts'
@@ -167,7 +167,7 @@ export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[]
   const thresholds = thresholdsIn(spec)
   const leftOut = taskAndScenarios(task)
     .flatMap((one) => (one.thresholds ?? []).flatMap((expression) => thresholdOf({ expression }) ?? []))
-    .map(formatThreshold)
+    .map((threshold) => formatThreshold(withoutWindows(threshold)))
     .filter((expression) => !thresholds.includes(expression))
   const stays = onlyStays(spec)
   const watchesMessages = workloadsIn(spec).some((one) =>

@@ -34,11 +34,12 @@ export function compareWithBaseline(base: ComparableRun, run: ComparableRun): Co
     const doubt = doubtOfBaseline(base)
     return doubt === null ? comparison : { ...comparison, warnings: [doubt, ...comparison.warnings] }
   }
-  const { schema, runs, differences, metrics } = comparison
+  const { schema, runs, differences, tolerances, metrics } = comparison
   return {
     schema,
     runs,
     differences,
+    tolerances,
     comparable: false,
     verdict: 'not-comparable',
     warnings: [reason],

@@ -56,5 +56,5 @@ export function cannotTellOf(compared: ComparedParts): Pick<Comparison, 'cannotT
 
 /** The verdict to show to users. Unlike `verdict`, it is `within-noise` only if nothing is left open. */
 export function shownVerdict({ verdict, cannotTell }: Comparison): Comparison['verdict'] | 'cannot-tell' {
-  return verdict === 'within-noise' && cannotTell !== undefined ? 'cannot-tell' : verdict
+  return (verdict === 'within-noise' || verdict === 'tolerated') && cannotTell !== undefined ? 'cannot-tell' : verdict
 }

@@ -6,6 +6,7 @@ import type { MessageData } from '../messages/message.ts'
 import { isStreamMetric, noiseBelow, otherMetricOf, timingOf, type RowMetric, type Timing } from './metrics.ts'
 import type { PartName } from './part-name.ts'
 import { RUN_LETTERS } from './run-colours.ts'
+import { formatTime } from '../quantity.ts'
 
 type ComparisonWords = Words<ComparisonTextKey>
 
@@ -74,6 +75,7 @@ export function changeText(
   if (noise === null && change !== null && metric !== undefined && !NEVER_JUDGED.has(metric))
     return words('change.few', { change: figure })
   if (noise === null || change === null || verdict === 'not-judged') return figure
+  if (verdict === 'tolerated') return words('change.accepted', { change: figure })
   return words(verdict === 'within-noise' ? 'change.within' : 'change.beyond', {
     change: figure,
     noise: noiseLimits(unit, noise, words),
@@ -84,6 +86,21 @@ export function changeText(
 export function noiseLimits(unit: ComparedMetric['unit'], noise: number, words: ComparisonWords): string {
   const [from, to] = [-noiseBelow(unit, noise), noise].map(unit === 'share' ? pointsOf : changeOf) as [string, string]
   return from.slice(1) === to.slice(1) ? `±${to.replace('+', '')}` : words('change.limits', { from, to })
+}
+
+/** For example `20% and 5 ms; login: 50%`. */
+export function tolerancesText({ tolerances }: Pick<Comparison, 'tolerances'>, words: ComparisonWords): string {
+  const texts = tolerances.map(({ name, percent, ms }) => {
+    const [share, time] = [`${percent}%`, formatTime(ms).replace(/[a-z]/, ' $&')]
+    const amounts = ms === 0 ? share : percent === 0 ? time : words('compare.both', { share, time })
+    return name === undefined ? amounts : `${name}: ${amounts}`
+  })
+  return texts.join('; ')
+}
+
+/** The release of a run, or else the end of its id. */
+export function runName({ id, release }: ComparedRun): string {
+  return release ?? id.slice(-8)
 }
 
 /** For example `login`, `buy › login` or `checkout (transaction)`. */

@@ -25,6 +25,9 @@ import { compareSeries } from './series.ts'
 import { otherCourse, scenarioOf } from './other-load.ts'
 import { compareAnswers, compareHeld, compareOtherMetrics } from './other-metrics.ts'
 import { compareTiming, matchAnswers, matchTimings, type MatchedTiming } from './timings.ts'
+import { namesAround, tolerated, toleranceOf, tolerancesOf, withRoomFor } from './tolerate.ts'
+import type { Tolerance } from '../task/thresholds/tolerance.ts'
+import { releaseIn } from '../results/release.ts'
 
 /** A run to compare. `spec` is null if only a result file is available. */
 export interface ComparableRun {
@@ -42,6 +45,8 @@ interface Group {
   obstacles: Message[]
 }
 
+type Rated<Part> = Part & { tolerance: Tolerance }
+
 interface Rules {
   comparable: boolean
   /** See {@link judge}. */
@@ -51,7 +56,9 @@ interface Rules {
 /** @param runs two to four runs; the others are compared with the first. */
 export function compareRuns(runs: readonly ComparableRun[]): Comparison {
   const { whole, scenarios: groups } = groupsOf(runs.map(({ summary }) => summary))
-  const steps = compareSteps([whole, ...groups])
+  const tolerances = tolerancesOf(runs.at(-1)!.summary)
+  const rated = compareSteps([whole, ...groups], tolerances)
+  const steps = rated.map(({ tolerance: _, ...step }) => step)
   const stepResults = runs.map(({ summary }) => stepRowsOf(summary))
   const series = compareSeries(runs.map(({ summary }) => summary))
   const comparisons = 1 + groups.length
@@ -62,15 +69,18 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
       group,
       comparisons,
       ofScenarios[i]!,
-      steps.filter(({ scenario }) => scenario === name),
+      tolerances,
+      rated.filter(({ scenario }) => scenario === name),
     ),
   }))
+  const ratedScenarios = scenarios.map((one, i) => ({ ...one, tolerance: toleranceIn(groups[i]!, tolerances) }))
   return {
     schema: 'stampede.comparison/1',
     runs: runs.map(comparedRun),
     warnings: warningsOf(runs),
     differences: specDifferences(runs.map(({ spec }) => spec)),
-    ...compareGroup(whole, comparisons, timings, steps, scenarios),
+    tolerances,
+    ...compareGroup(whole, comparisons, timings, tolerances, rated, ratedScenarios),
     ...(scenarios.length === 0 ? {} : { scenarios }),
     ...(steps.length === 0 ? {} : { steps }),
     ...(stepResults.some((rows) => rows.length > 1) ? { stepResults } : {}),
@@ -111,20 +121,24 @@ function groupsOf(summaries: readonly Summary[]): {
 
 /** Compares the figures of a group. The verdict also covers the steps and scenarios that belong to it. */
 function compareGroup(
-  { part, summaries, obstacles }: Group,
+  group: Group,
   comparisons: number,
   timings: ComparedMetric[],
-  steps: ComparedStep[],
-  scenarios: ComparedScenario[] = [],
+  tolerances: readonly Tolerance[],
+  steps: Rated<ComparedStep>[],
+  scenarios: Rated<ComparedScenario>[] = [],
 ): Omit<ComparedScenario, 'name'> {
+  const { part, summaries, obstacles } = group
   const comparable = obstacles.length === 0
   const measured = summaries.map((summary) => measurementsOf(summary, part))
   const rateUnit = summaries[0] === undefined || rateUnitOf(summaries[0]) === 'req/s' ? '/s' : 'iter/s'
   const shownPer = summaries.at(-1)?.rate.shownPer
-  const metrics = METRICS.map((metric): ComparedMetric => ({
+  const judged = METRICS.map((metric): ComparedMetric => ({
     ...compareMetric(metric, measured, { comparable, comparisons }, rateUnit),
     ...(metric === 'rate' && shownPer && { shownPer }),
   })).concat(timings, compareAnswers(summaries), compareHeld(summaries), compareOtherMetrics(summaries))
+  const parts = [...steps.filter(({ transaction }) => !transaction), ...scenarios]
+  const metrics = withinTolerance(judged, toleranceIn(group, tolerances), parts, summaries)
   if (!comparable) return { comparable, metrics, verdict: 'not-comparable' }
   const verdict = worst([...metrics.flatMap(({ figures }) => figures), ...scenarios, ...steps])
   return { comparable, metrics, verdict, ...cannotTellOf({ metrics, scenarios, steps }) }
@@ -147,26 +161,54 @@ function comparisonsOfTimings(timings: readonly MatchedTiming[]): number {
   return comparisonsFor(timings.flatMap(({ worse, measured: [base] }) => (worse && base) ?? []))
 }
 
-function compareSteps(groups: readonly Group[]): ComparedStep[] {
+function compareSteps(groups: readonly Group[], tolerances: readonly Tolerance[]): Rated<ComparedStep>[] {
   const matched = groups.flatMap((group) =>
     matchSteps(group).map((step) => {
       const answering = answeringSteps(group, step.part)
       const timings = matchAnswers(group.summaries, answering, step.measured)
-      return { ...step, answering, timings, comparable: group.obstacles.length === 0 }
+      return { ...step, answering, timings, group }
     }),
   )
   const comparisons = comparisonsFor(matched.flatMap(({ measured: [base] }) => base ?? []))
   const ofTimings = comparisonsOfTimings(matched.flatMap(({ timings }) => timings))
-  return matched.map(({ part, measured, answering, timings, comparable }) => {
+  const judged = matched.map(({ part, measured, answering, timings, group }) => {
+    const comparable = group.obstacles.length === 0
     const metrics = [
       ...STEP_METRICS.map((metric) => compareMetric(metric, measured, { comparable, comparisons })),
       ...timings.flatMap((timing) => compareTiming(timing, comparable, ofTimings)),
       ...compareAnswers(answering),
     ]
-    const found = worst(metrics.flatMap(({ figures }) => figures))
-    const step = { ...part, metrics }
-    return { ...step, verdict: found === 'within-noise' && isUndecided(step) ? 'not-judged' : found }
+    return { part, group, metrics, tolerance: toleranceIn({ ...group, part }, tolerances) }
   })
+  const named = judged.filter(({ tolerance }) => tolerance.name !== undefined)
+  return judged.map(({ part, group, tolerance, metrics: all }) => {
+    const inner = part.transaction ? named.filter((one) => one.group === group && isInside(one.part, part, group)) : []
+    const step = { ...part, metrics: withinTolerance(all, tolerance, inner, group.summaries) }
+    const found = worst(step.metrics.flatMap(({ figures }) => figures))
+    return { ...step, tolerance, verdict: found === 'within-noise' && isUndecided(step) ? 'not-judged' : found }
+  })
+}
+
+function isInside({ step, transaction }: PartName, outer: PartName, { summaries }: Group): boolean {
+  return !transaction && namesAround(step, summaries.at(-1)!).includes(outer.step!)
+}
+
+function toleranceIn({ part, summaries }: Group, tolerances: readonly Tolerance[]): Tolerance {
+  return toleranceOf(tolerances, part, summaries.at(-1)!)
+}
+
+/** @param parts the steps and scenarios whose times these figures contain. */
+function withinTolerance(
+  metrics: readonly ComparedMetric[],
+  tolerance: Tolerance,
+  parts: readonly Rated<Pick<ComparedStep, 'metrics'>>[],
+  summaries: readonly Summary[],
+): ComparedMetric[] {
+  const ofRuns = summaries.map((_, run) => withRoomFor(tolerance, parts, run))
+  return metrics.map((metric) => ({
+    ...metric,
+    figures: metric.figures.map((figure, run) => tolerated(figure, metric, ofRuns[run]!, summaries[run]!)),
+  }))
 }
 
 /** The results of a step in each run. Empty unless several steps ask a language model; a single one has the run's figures. */
@@ -205,6 +247,7 @@ function runsOfScenario(summaries: readonly Summary[], name: string): Summary[] 
 }
 
 function comparedRun({ summary: { run, rate, verdict }, tags = {} }: ComparableRun): ComparedRun {
+  const release = releaseIn(tags) ?? run.release
   return {
     id: run.id,
     name: run.name,
@@ -214,6 +257,7 @@ function comparedRun({ summary: { run, rate, verdict }, tags = {} }: ComparableR
     targetRate: rate.target,
     durationMs: run.durationMs,
     verdict,
+    ...(release !== undefined && { release }),
     ...(Object.keys(tags).length === 0 ? {} : { tags }),
   }
 }
@@ -235,5 +279,5 @@ function compareMetric(
 
 function worst(judged: readonly { verdict: Change | Comparison['verdict'] }[]): Exclude<Change, 'not-judged'> {
   const verdicts = new Set(judged.map(({ verdict }) => verdict))
-  return verdicts.has('worse') ? 'worse' : verdicts.has('better') ? 'better' : 'within-noise'
+  return (['worse', 'better', 'tolerated'] as const).find((verdict) => verdicts.has(verdict)) ?? 'within-noise'
 }

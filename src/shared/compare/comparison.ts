@@ -7,8 +7,10 @@ import type { PartName } from './part-name.ts'
 import type { SpecDifference } from './spec-differences.ts'
 import type { StepRow } from '../results/views/step-rows.ts'
 import type { ComparedSeries } from './series.ts'
+import type { Tolerance } from '../task/thresholds/tolerance.ts'
 
-export type Change = 'better' | 'worse' | 'within-noise' | 'not-judged'
+/** `tolerated`: worse by more than the noise, but within the tolerance. */
+export type Change = 'better' | 'worse' | 'tolerated' | 'within-noise' | 'not-judged'
 
 /** A figure of one run compared with that of the first run. */
 export interface ComparedFigure {
@@ -51,6 +53,8 @@ export interface ComparedRun {
   targetRate: number | null
   durationMs: number
   verdict: Summary['verdict']
+  /** Missing unless a tag names it. */
+  release?: string
   /** Missing without tags. */
   tags?: Record<string, string>
 }
@@ -66,7 +70,9 @@ export interface Comparison {
   differences: SpecDifference[]
   metrics: ComparedMetric[]
   /** The overall result of all runs and figures, including scenarios and steps. See also `cannotTell`. */
-  verdict: 'better' | 'worse' | 'within-noise' | 'not-comparable'
+  verdict: 'better' | 'worse' | 'tolerated' | 'within-noise' | 'not-comparable'
+  /** Those of the last run, which apply to all. That of the whole run comes first. */
+  tolerances: Tolerance[]
   /** The scenarios that all runs have. Missing if there are none. */
   scenarios?: ComparedScenario[]
   /** Steps, transactions and a script's request names, also those of scenarios. Missing if there are none. */

@@ -29,10 +29,13 @@ export function driftOf({ each, step }: Seconds, { quantiles }: Ranks, length: n
 
 /** The relative change that the drift of two runs can cause, with a probability of about `alpha`. */
 export function driftNoise(one: number, other: number, alpha: number): number {
+  return Math.expm1(oneSidedZ(alpha) * Math.hypot(one, other))
+}
+
+/** The quantile of the normal distribution, approximated for small probabilities. */
+export function oneSidedZ(alpha: number): number {
   const t = -2 * Math.log(alpha)
-  // The quantile of the normal distribution, approximated for small probabilities.
-  const z = Math.sqrt(t - Math.log(2 * Math.PI * t))
-  return Math.expm1(z * Math.hypot(one, other))
+  return Math.sqrt(t - Math.log(2 * Math.PI * t))
 }
 
 function deviationOf(values: readonly number[]): number {

@@ -5,8 +5,10 @@ import { noiseBelow, shareOf, unitOf, type Metric } from './metrics.ts'
 import { errorNoise, percentileNoise, rateNoise, throughputNoise, widerFor } from './noise.ts'
 import { rankNoise, shareNoise } from './rank-test.ts'
 import { MANY_ERRORS } from './cannot-tell.ts'
+import { partKey } from './part-name.ts'
+import { peerNoise } from './peers.ts'
 
-/** Decides whether one figure has changed, by the more sensitive of `noise.ts` and `rank-test.ts`. */
+/** Decides whether one figure has changed, by the most sensitive of `noise.ts`, `rank-test.ts` and `peers.ts`. */
 
 /**
  * Smaller changes are never significant, because caches and other programs cause them between any two runs. The limits
@@ -54,8 +56,11 @@ export function judgeChange(
   const [lower, higher] = change < 0 ? [run, base] : [base, run]
   const bySeconds = noiseOfSeconds(metric, base, run, comparisons)
   const exact = exactNoise(metric, lower, higher, ALPHA / comparisons)
-  if (bySeconds === null && exact === null) return notJudged(value, change)
-  const random = Math.max(Math.min(bySeconds ?? Infinity, exact ?? Infinity), floorOf(metric, lower))
+  const byPeers =
+    metric === 'p50' && base.peers && run.peers ? peerNoise(partKey(run.part), base.peers, run.peers) : null
+  const least = Math.min(bySeconds ?? Infinity, exact ?? Infinity, byPeers ?? Infinity)
+  if (least === Infinity) return notJudged(value, change)
+  const random = Math.max(least, floorOf(metric, lower))
   const noise = withDelay(random, from, value, [base.delay(metric), run.delay(metric)])
   const figure = { value, change, noise, verdict: verdictOf(metric, change, noise) }
   if (figure.verdict === 'better' && metric !== 'errors' && hasManyMoreErrors(base, run, comparisons))

@@ -4,7 +4,8 @@ import type { Distribution, StepResult, Summary } from '../results/summary.ts'
 import { driftOf } from './drift.ts'
 import { METRICS, shareOf, type Metric } from './metrics.ts'
 import { secondsOf, type Seconds } from './noise.ts'
-import type { PartName } from './part-name.ts'
+import { partKey, type PartName } from './part-name.ts'
+import { peersOf, type Peers } from './peers.ts'
 import { independent, type Ranks } from './rank-test.ts'
 import { measuredMs } from '../results/run-length.ts'
 import { failedShare, failureRate, withHeld } from '../results/failed-requests.ts'
@@ -24,6 +25,8 @@ export interface Measurements {
   drift: number
   /** The number of independent observations behind the share of errors. */
   attempts: number
+  /** For a step: all steps of its run or scenario. */
+  peers?: Peers
 }
 
 /** Returns the figure of a run for a metric. */
@@ -63,7 +66,7 @@ export function stepMeasurementsOf(summary: Summary, parent: PartName = {}): Mea
   if (summary.scenarios !== undefined) return []
   const length = measuredMs(summary) / 1000
   const held = summary.points.reduce((most, { steps }) => Math.max(most, steps?.length ?? 0), 0)
-  return summary.steps.flatMap((step, place): Measurements | [] => {
+  const steps = summary.steps.flatMap((step, place): Measurements | [] => {
     const { name, transaction, includesPauses, requests, failed = 0, responseTime, percentiles = [] } = step
     if (requests === 0) return []
     const errors = failedShare(withHeld({ requests, failed }, step.stream?.held))
@@ -83,6 +86,11 @@ export function stepMeasurementsOf(summary: Summary, parent: PartName = {}): Mea
       attempts: independent(requests, length),
     }
   })
+  const peers = peersOf(
+    steps.map(({ part, ranks }) => [partKey(part), ranks]),
+    length,
+  )
+  return steps.map((step) => ({ ...step, peers }))
 }
 
 function histogramOf({ histogram }: Summary): Histogram | null {

@@ -39,7 +39,7 @@ export function partRows(parts: readonly ComparedPart[], words: Words<Comparison
 }
 
 function hasChanged(metric: ComparedMetric): boolean {
-  return has(metric, 'worse') || has(metric, 'better')
+  return has(metric, 'worse') || has(metric, 'better') || has(metric, 'tolerated')
 }
 
 function isShown(part: ComparedPart, compared: ComparedMetric): boolean {

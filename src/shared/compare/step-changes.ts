@@ -12,7 +12,7 @@ import { cellsOf, stepLines, type StepCell, type StepLine, type TableWords } fro
 
 type Judged = ComparedFigure & Pick<ComparedMetric, 'metric' | 'unit'>
 
-const ORDER: Record<Change, number> = { worse: 0, better: 1, 'not-judged': 2, 'within-noise': 3 }
+const ORDER: Record<Change, number> = { worse: 0, better: 1, tolerated: 2, 'not-judged': 3, 'within-noise': 4 }
 const MARKS: Partial<Record<Change, string>> = { worse: '✕ ', better: '✓ ' }
 /** Of several figures with the same verdict, the first in this list stands for the step. */
 const PREFERRED: readonly RowMetric[] = [
@@ -90,6 +90,7 @@ function withChanges(
   const main =
     judged.find(({ verdict }) => verdict === 'worse') ??
     judged.find(({ verdict }) => verdict === 'better') ??
+    judged.find(({ verdict }) => verdict === 'tolerated') ??
     judged.find((figure) => isInDoubt(line.part, figure.metric, figure)) ??
     judged.find(({ verdict, unit }) => verdict === 'within-noise' && unit === 'ms') ??
     judged[0]

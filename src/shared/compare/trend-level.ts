@@ -10,6 +10,8 @@ export interface Observed {
   measured: Measurements
   /** See {@link judge}. */
   comparisons: number
+  /** Applies the tolerance of this run. */
+  tolerate(figure: ComparedFigure, metric: Metric): ComparedFigure
 }
 
 export interface LevelChange {
@@ -48,14 +50,14 @@ export class Level<M extends Metric> {
   }
 
   add(run: Observed): ComparedFigure {
-    const figure = this.#judge(run)
+    const figure = run.tolerate(this.#judge(run), this.metric)
     if (figure.moreErrors === true) return figure
     const { verdict } = figure
     this.#unjudged = verdict === 'not-judged' ? run : null
     // Too little data says nothing about the level.
     if (verdict === 'not-judged') return figure
     const last = this.#next
-    this.#next = verdict === 'within-noise' ? null : { run, verdict }
+    this.#next = verdict === 'within-noise' || verdict === 'tolerated' ? null : { run, verdict }
     if (last === null || last.verdict !== verdict) return figure
     this.#changes.push(this.#changeTo(last))
     this.#first = last.run

@@ -6,12 +6,14 @@ import { isUndecided } from './cannot-tell.ts'
 import { whyNotCompared } from './baseline.ts'
 import type { ComparableRun, ComparedMetric } from './compare.ts'
 import { comparisonsFor, notJudged } from './judge.ts'
-import { measurementsOf, stepMeasurementsOf, metricFigure } from './measurements.ts'
+import { measurementsOf, stepMeasurementsOf, metricFigure, type Measurements } from './measurements.ts'
 import { STEP_METRICS, unitOf } from './metrics.ts'
 import { isWholeRun, partKey, type PartName } from './part-name.ts'
 import { serversOfSummary } from './run-servers.ts'
 import { Level, type LevelChange, type Observed } from './trend-level.ts'
 import type { LoadVariant } from '../task/load/load-variant.ts'
+import { releaseIn } from '../results/release.ts'
+import { tolerated, toleranceOf, tolerancesOf } from './tolerate.ts'
 
 /**
  * Tracks the figures of a task from run to run, and finds lasting changes.
@@ -69,8 +71,6 @@ export function hasComparableRuns({ runs }: Trend): boolean {
   return new Set(series).size < series.length
 }
 
-const RELEASE_TAGS = ['release', 'version', 'git']
-
 /** Builds a trend from runs that are added oldest first. Keeps only the full results that later comparisons need. */
 export class TrendBuilder {
   readonly #runs: TrendRun[] = []
@@ -79,7 +79,7 @@ export class TrendBuilder {
   /** @param group runs of different groups are never compared; see `serverGroups`. */
   add(run: ComparableRun, group = 0): void {
     const { summary, tags = {} } = run
-    const release = RELEASE_TAGS.map((name) => tags[name]).find((value) => value !== undefined) ?? null
+    const release = releaseIn(tags)
     const { servers, machine } = serversOfSummary(summary)
     const isJudged = summary.verdict !== 'not-trustworthy' && summary.ledger.completed > 0
     this.#runs.push({
@@ -176,10 +176,19 @@ function observe(summary: Summary): Observed[] {
     { run: summary, part: {} },
     ...(summary.scenarios ?? []).map(({ name }, i) => ({ run: scenarioAsRun(summary, i)!, part: { scenario: name } })),
   ]
-  const steps = groups.flatMap(({ run, part }) => (run.steps.length > 1 ? stepMeasurementsOf(run, part) : []))
-  const comparisons = comparisonsFor(steps)
+  const steps = groups.flatMap(({ run, part }) =>
+    run.steps.length > 1 ? stepMeasurementsOf(run, part).map((measured) => ({ run, measured })) : [],
+  )
+  const ofSteps = comparisonsFor(steps.map(({ measured }) => measured))
+  const tolerances = tolerancesOf(summary)
+  const observed = (run: Summary, measured: Measurements, comparisons: number): Observed => {
+    const tolerance = toleranceOf(tolerances, measured.part, run)
+    const tolerate: Observed['tolerate'] = (figure, metric) =>
+      tolerated(figure, { metric, unit: unitOf(metric) }, tolerance, run)
+    return { id, measured, comparisons, tolerate }
+  }
   return [
-    ...groups.map(({ run, part }) => ({ id, measured: measurementsOf(run, part), comparisons: groups.length })),
-    ...steps.map((measured) => ({ id, measured, comparisons })),
+    ...groups.map(({ run, part }) => observed(run, measurementsOf(run, part), groups.length)),
+    ...steps.map(({ run, measured }) => observed(run, measured, ofSteps)),
   ]
 }

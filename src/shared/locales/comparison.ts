@@ -50,6 +50,8 @@ export const comparisonText = {
 
   'change.better': { en: 'better', 'zh-CN': '变好' },
   'change.worse': { en: 'worse', 'zh-CN': '变差' },
+  'change.tolerated': { en: 'tolerated', 'zh-CN': '在容差内' },
+  'change.accepted': { en: '{change}, within the tolerance', 'zh-CN': '{change}，在容差内' },
   'change.within-noise': { en: 'within noise', 'zh-CN': '在噪声范围内' },
   'change.not-judged': { en: 'not judged', 'zh-CN': '不判定' },
   'change.limits': { en: '{from} to {to}', 'zh-CN': '{from} 至 {to}' },
@@ -75,6 +77,7 @@ export const comparisonText = {
   'compare.steps': { en: 'Steps', 'zh-CN': '步骤' },
   'compare.withPauses': { en: '{name} (with pauses)', 'zh-CN': '{name}（含停顿）' },
   'compare.transaction': { en: '{name} (transaction)', 'zh-CN': '{name}（事务）' },
+  'compare.both': { en: '{share} and {time}', 'zh-CN': '{share} 且 {time}' },
   'compare.wholeRun': { en: 'the run as a whole', 'zh-CN': '整次运行' },
   'compare.more': { en: 'and {count} more', 'zh-CN': '另有 {count} 项' },
   'compare.leftOut': {

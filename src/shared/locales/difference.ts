@@ -35,6 +35,7 @@ export const differenceText = {
   'diff.alsoBetter': { en: 'Also better: {names}.', 'zh-CN': '同样变好：{names}。' },
   'diff.butBetter': { en: 'Better: {names}.', 'zh-CN': '变好：{names}。' },
   'diff.same': { en: 'Nothing changed by more than the usual noise.', 'zh-CN': '没有超出正常波动的变化。' },
+  'diff.onlyTolerated': { en: 'Nothing got worse by more than the tolerance.', 'zh-CN': '没有超出容差的退步。' },
   'diff.sameSoFar': {
     en: 'No clear change, but cannot tell for {names}.',
     'zh-CN': '没有明显变化，但无法判断{names}。',
@@ -115,6 +116,8 @@ export const differenceText = {
     en: 'Too little data to show a change, or too unsteady: {names}',
     'zh-CN': '数据太少或波动太大，看不出是否有变化：{names}',
   },
+  'diff.tolerated': { en: 'Tolerated', 'zh-CN': '在容差内' },
+  'diff.tolerance': { en: 'Tolerance', 'zh-CN': '容差' },
   'diff.unchanged': { en: 'Unchanged', 'zh-CN': '没有变化' },
 
   'diff.stepsEdited': {

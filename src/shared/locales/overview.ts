@@ -49,6 +49,7 @@ export const overviewText = {
     en: 'the error rate of “{name}” was {value}, the threshold is {limit}',
     'zh-CN': '“{name}”的错误率为 {value}，要求{limit}',
   },
+  'result.miss.window': { en: 'from {from} to {to}, {why}', 'zh-CN': '{from} 至 {to} 期间，{why}' },
   'result.miss.other': { en: 'the result for “{goal}” was {value}', 'zh-CN': '“{goal}”的实测值为 {value}' },
   'result.under': { en: 'under {limit}', 'zh-CN': '低于 {limit}' },
   'result.atMost': { en: 'at most {limit}', 'zh-CN': '不超过 {limit}' },
@@ -104,6 +105,9 @@ export const overviewText = {
   },
 
   'result.since': { en: 'Since the baseline', 'zh-CN': '与基线相比' },
+  'result.sinceRelease': { en: 'Since the baseline, release {release}', 'zh-CN': '与基线（版本 {release}）相比' },
+  'result.tolerated': { en: 'Within the tolerance: {changes}.', 'zh-CN': '在容差内：{changes}。' },
+  'result.tolerance': { en: 'Tolerance: {tolerances}.', 'zh-CN': '容差：{tolerances}。' },
   'result.change': { en: '{name}: {before} → {now}', 'zh-CN': '{name}：{before} → {now}' },
   'result.figureOf': { en: '{name} ({figure})', 'zh-CN': '{name}（{figure}）' },
   'result.median': { en: 'median', 'zh-CN': '中位数' },

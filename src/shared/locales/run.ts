@@ -74,6 +74,7 @@ export const runText = {
   'run.setThreshold': { en: 'Set a threshold', 'zh-CN': '设置通过标准' },
   ...thresholdMetricText('threshold.', 'result'),
   'threshold.eachTransaction': { en: 'each transaction', 'zh-CN': '每个事务' },
+  'threshold.inEvery': { en: '{label} in every {length}', 'zh-CN': '{label}（每 {length}）' },
   'threshold.holds': { en: 'met', 'zh-CN': '达标' },
   'threshold.partly': { en: 'met only overall', 'zh-CN': '仅总体达标' },
   'threshold.fails': { en: 'not met', 'zh-CN': '未达标' },

@@ -16,11 +16,14 @@ export const trendText = {
   },
   'trend.run': { en: 'run {run}', 'zh-CN': '运行 {run}' },
   'trend.release': { en: '{run} (release {release})', 'zh-CN': '{run}（版本 {release}）' },
-  'trend.steady': { en: '{metric}: no change beyond noise', 'zh-CN': '{metric}：没有超出噪声范围的变化' },
-  'trend.allSteady': { en: 'No change beyond noise.', 'zh-CN': '没有超出噪声范围的变化。' },
+  'trend.steady': {
+    en: '{metric}: no change beyond noise and tolerance',
+    'zh-CN': '{metric}：没有超出噪声范围和容差的变化',
+  },
+  'trend.allSteady': { en: 'No change beyond noise and tolerance.', 'zh-CN': '没有超出噪声范围和容差的变化。' },
   'trend.restSteady': {
-    en: 'The other figures show no change beyond noise.',
-    'zh-CN': '其余指标没有超出噪声范围的变化。',
+    en: 'The other figures show no change beyond noise and tolerance.',
+    'zh-CN': '其余指标没有超出噪声范围和容差的变化。',
   },
   'trend.undecided': {
     en: '{metric}: cannot tell for {count} of {total} runs (too little data, too unsteady, or more errors)',

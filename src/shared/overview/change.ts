@@ -5,7 +5,7 @@ import {
   type ComparedPart,
   type ComparedParts,
 } from '../compare/cannot-tell.ts'
-import { metricName, metricValue } from '../compare/change-text.ts'
+import { metricName, metricValue, tolerancesText } from '../compare/change-text.ts'
 import type { ComparedMetric, Comparison } from '../compare/comparison.ts'
 import { timingOf } from '../compare/metrics.ts'
 import { partKey } from '../compare/part-name.ts'
@@ -20,10 +20,12 @@ const PREFERRED = ['p95', 'p50', 'p90', 'p99']
 const SHOWN_REMARKS = /^compare\.(?:servers|lengths|\w+Baseline)$/
 
 export interface BaselineChange {
+  /** Names the release of the baseline, if that is known. */
+  title: string
   tone: 'ok' | 'bad' | 'plain'
   /** The largest changes beyond noise, the worse ones first. */
   changes: FigureChange[]
-  /** Why there are no changes, or how many are left out. May be empty. */
+  /** Why there are no changes, or how many are left out; then what is tolerated. */
   note: string
 }
 
@@ -41,17 +43,41 @@ export interface FigureChange {
 export interface Changed {
   part: ComparedPart
   metric: ComparedMetric
-  verdict: 'worse' | 'better'
+  verdict: 'worse' | 'better' | 'tolerated'
 }
 
 /** What has changed since the baseline, which is the first run of the comparison. */
 export function changeOf(baseline: Comparison, steps: readonly StepRow[], wording: Wording): BaselineChange {
   const change = figureChanges(baseline, steps, wording)
   const remarks = baseline.comparable ? baseline.warnings.filter(({ key }) => SHOWN_REMARKS.test(key)) : []
-  return { ...change, note: [...remarks.map((one) => wording.sentence(one)), change.note].join(' ').trim() }
+  const { words } = wording
+  const release = baseline.runs[0]?.release
+  const notes = [
+    ...remarks.map((one) => wording.sentence(one)),
+    change.note,
+    baseline.comparable ? words('result.tolerance', { tolerances: tolerancesText(baseline, words) }) : '',
+  ]
+  return {
+    ...change,
+    title: release === undefined ? words('result.since') : words('result.sinceRelease', { release }),
+    note: notes.filter(Boolean).join(' '),
+  }
 }
 
-function figureChanges(baseline: Comparison, steps: readonly StepRow[], wording: Wording): BaselineChange {
+/** The largest changes that are within the tolerance, such as `Save: 300 ms → 340 ms`. Empty if there are none. */
+export function toleratedText(compared: ComparedParts, steps: readonly StepRow[], words: OverviewWords): string {
+  const nameOf = shortNames(comparedParts(compared))
+  const all = mainChanges(compared, steps, ['tolerated'])
+  const texts = all.slice(0, MAX_CHANGES).map((one) => figureChange(one, nameOf(one.part), words).text)
+  const more = all.length > MAX_CHANGES ? ` ${words('compare.more', { count: all.length - MAX_CHANGES })}` : ''
+  return texts.join('; ') + more
+}
+
+function figureChanges(
+  baseline: Comparison,
+  steps: readonly StepRow[],
+  wording: Wording,
+): Omit<BaselineChange, 'title'> {
   const { words } = wording
   const verdict = shownVerdict(baseline)
   if (verdict === 'not-comparable') {
@@ -60,7 +86,14 @@ function figureChanges(baseline: Comparison, steps: readonly StepRow[], wording:
   }
   const all = mainChanges(baseline, steps)
   const nameOf = shortNames(comparedParts(baseline))
-  if (all.length === 0) return { tone: 'plain', changes: [], note: unchangedText(baseline, nameOf, words) }
+  const changes = toleratedText(baseline, steps, words)
+  if (all.length === 0) {
+    const notes = [
+      changes && words('result.tolerated', { changes }),
+      changes === '' || baseline.cannotTell ? unchangedText(baseline, nameOf, words) : '',
+    ]
+    return { tone: 'plain', changes: [], note: notes.join(' ').trim() }
+  }
   return {
     tone: verdict === 'worse' ? 'bad' : 'ok',
     changes: all.slice(0, MAX_CHANGES).map((one) => figureChange(one, nameOf(one.part), words)),
@@ -69,9 +102,13 @@ function figureChanges(baseline: Comparison, steps: readonly StepRow[], wording:
 }
 
 /** What has changed in the second run and no other change stands for. The worse ones come first, then the largest. */
-export function mainChanges(compared: ComparedParts, steps: readonly StepRow[]): Changed[] {
+export function mainChanges(
+  compared: ComparedParts,
+  steps: readonly StepRow[],
+  verdicts: readonly Changed['verdict'][] = ['worse', 'better'],
+): Changed[] {
   const parts = comparedParts(compared)
-  return (['worse', 'better'] as const).flatMap((direction) => {
+  return verdicts.flatMap((direction) => {
     const changed = parts.flatMap((part) => changedIn(part, direction))
     return changed.filter((one) => !changed.some((other) => explains(other, one, steps))).sort(largestFirst)
   })

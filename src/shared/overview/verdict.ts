@@ -73,7 +73,10 @@ function missedGoals(facts: RunFacts, at: string, words: OverviewWords): string 
   const goal =
     missed.find((one) => one.expression === first?.expression && one.scenario === first.scenario) ?? missed[0]
   if (goal === undefined) return null
-  const why = missText(goal, words)
+  const [miss, { window }] = [missText(goal, words), goal]
+  const why = window
+    ? words('result.miss.window', { from: elapsed(window.fromMs), to: elapsed(window.toMs), why: miss })
+    : miss
   const held = heldPart(facts, words)
   if (held !== null) return words('result.held', { held, why })
   const n = facts.thresholds.filter(({ ok }) => !ok).length

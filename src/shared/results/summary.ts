@@ -9,7 +9,7 @@ import type { LoggedLines } from './logged-lines.ts'
 import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
 import type { ServerTimingPoint, WithTracing } from './tracing.ts'
-import type { CountUnit, Part } from '../task/thresholds/judgement.ts'
+import type { CountUnit, Part, Window } from '../task/thresholds/judgement.ts'
 import type { ProfileName } from '../task/load/load-variant.ts'
 
 /**
@@ -316,6 +316,8 @@ export interface ThresholdResult {
   includes?: 'setup' | 'unsent'
   /** For a threshold on each transaction: the one that has this value. */
   worst?: Part
+  /** For a threshold on every window: the one that has this value, in ms since the start of the run. */
+  window?: Window
   /** For a time that the run as a whole meets: the transactions and scenarios that miss it, the slowest first. */
   missedBy?: (Part & { value: number | null })[]
 }
@@ -442,6 +444,10 @@ export interface Summary extends WithLog, WithTracing {
     servers?: string[] | undefined
     /** In a cluster: the name of the machine on which the run has stayed, because the servers are its own. */
     machine?: string | undefined
+    /** What the tags of the task call the tested release. */
+    release?: string | undefined
+    /** Those of the task, by which comparisons judge this run. */
+    tolerances?: string[] | undefined
   }
   status: 'finished' | 'aborted' | 'failed'
   verdict: Verdict

@@ -580,6 +580,8 @@ export interface TaskSpec {
   thresholds: string[]
   /** Stop the run as soon as a threshold fails. */
   abortOnFail?: boolean
+  /** How much slower than its baseline a run may be, see `tolerance.ts`. */
+  tolerances?: string[]
   transport: TransportSpec
   /** Stored with every run of the task, to find it again. */
   tags: Record<string, string>

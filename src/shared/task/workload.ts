@@ -34,6 +34,8 @@ interface CommonFields extends Omit<TaskSpec, 'scenarios' | 'steps' | 'script' |
   setupValues?: Record<string, string | null>
   /** Only for a scenario: the uploads of the others with code, whose process it shares. */
   otherUploads?: UploadSpec[]
+  /** Only for a scenario: the thresholds of its task with `in every`, for which it keeps its recent results. */
+  wholeWindows?: string[]
 }
 
 export interface WorkloadData extends DataSpec {

@@ -60,7 +60,7 @@ test('counts requests and iterations, and waits until the end for lower limits',
   const thresholds = ['requests > 59', 'iterations >= 20', 'iterations > 20', 'login: requests >= 1/m', 'requests < 60']
   const summary = await run({ thresholds, abortOnFail: false })
   expect(summary).toMatchObject({
-    reason: 'The number of iterations was 20, the threshold is iterations>20; 1 more failed.',
+    reason: 'The number of iterations was 20, the threshold is iterations>20; also failed: requests<60.',
     thresholds: [
       { value: 60, unit: '', ok: true },
       { value: 20, unit: '', ok: true },

@@ -147,6 +147,7 @@ const monitors = [
 ]
 const shared = {
   monitors,
+  tolerances: ['12.5% and 1.5s'],
   tracing: { sampled: 0.07, link: 'https://traces.test/{traceId}' },
   schema: 'stampede.task/1',
   name: 'Shop',

@@ -3,9 +3,11 @@ import { compareRuns, type Comparison } from '../../../src/shared/compare/compar
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { specOf } from '../../contract/fixtures.ts'
 import { CALM, simulatedRun as run, type Behaviour } from './simulated-run.ts'
+import { withTolerances } from '../../../src/shared/compare/tolerate.ts'
 
 function compareSimulated(one: Behaviour, other: Behaviour, seed: number): Comparison {
-  return compareRuns([run(one, seed * 2 + 1), run(other, seed * 2 + 2)].map((summary) => ({ summary, spec: specOf() })))
+  const runs = [run(one, seed * 2 + 1), run(other, seed * 2 + 2)].map((summary) => ({ summary, spec: specOf() }))
+  return compareRuns(withTolerances(runs, ['0%'], ''))
 }
 
 /** Steady, slowly varying, short, with few requests, and very variable. */

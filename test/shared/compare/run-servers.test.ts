@@ -47,7 +47,7 @@ test('a comparison with a baseline on another server is made, and names both', (
   const comparison = compareWithBaseline(base!, run!)
   expect(comparison.verdict).toBe('worse')
   expect(overviewIn('en', run!.summary, null, comparison).change?.note).toBe(
-    'The runs went to different servers: http://fast and http://slow.',
+    'The runs went to different servers: http://fast and http://slow. Tolerance: 20% and 5 ms.',
   )
 })
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { shownVerdict } from '../../../src/shared/compare/cannot-tell.ts'
 import { compareRuns, type Comparison } from '../../../src/shared/compare/compare.ts'
-import { gateResultOf } from '../../../src/main/cli/commands/baseline-gate.ts'
+import { gateResultOf } from '../../../src/main/app/single-run/baseline-gate.ts'
 import { partRows } from '../../../src/shared/compare/part-rows.ts'
 import { fisher } from '../../../src/shared/compare/rank-test.ts'
 import { distinctPartChanges, trendChangeText, undecidedTexts } from '../../../src/shared/compare/trend-text.ts'

@@ -174,7 +174,7 @@ describe('the change since the baseline', () => {
       ...more,
     })
     const steps = [slower('home', 5, 10), slower('post', 200, 2400), slower('Save', 300, 2600, { transaction: true })]
-    expect(texts(overview(shop, { verdict: 'worse', metrics: [], steps }))).toEqual([
+    expect(texts(overview(shop, { runs: [], verdict: 'worse', metrics: [], steps }))).toEqual([
       'Save: 300 ms → 2.60 s',
       'home: 5.00 ms → 10.0 ms',
     ])
@@ -191,7 +191,7 @@ describe('the change since the baseline', () => {
       slower('firstText.p50', 100, 200),
       slower('firstText.p95', 300, 900),
     ]
-    expect(texts(overview(single, { verdict: 'worse', metrics }))).toEqual([
+    expect(texts(overview(single, { runs: [], verdict: 'worse', metrics }))).toEqual([
       'First token (TTFT) p95: 300 ms → 900 ms',
       'Visit length p95: 9.00 s → 12.0 s',
     ])

@@ -43,7 +43,7 @@ export function withLifecycleResults(summary: Summary, stages: LifecycleCalls): 
   if (checks.length === summary.checks.length && requests === null && totals.all().length === 0) return summary
   const seconds = measuredMs(summary) / 1000
   const judge = (threshold: Threshold): Judgement | null => {
-    if (stages.ofScenario.includes(formatThreshold(threshold))) return null
+    if (threshold.everyMs !== undefined || stages.ofScenario.includes(formatThreshold(threshold))) return null
     if (threshold.metric === 'checks') return judgeChecks(threshold, checks)
     const metric = summary.steps.some(({ name }) => name === threshold.step) ? null : totals.get(threshold.step ?? '')
     if (metric !== null) return judgeMetric(threshold, metricFigures(metric, seconds))

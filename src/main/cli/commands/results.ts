@@ -8,24 +8,14 @@ import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { extensionOf } from '../../../shared/task/request/file-type.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import {
-  exportComparison,
-  exportComparisonMarkdown,
+  exportComparisonAs,
   exportFormat,
   exportPieces,
   isWrittenInPieces,
+  searchDocument,
 } from '../../report/exports.ts'
 import { jsonPieces, type Pieces } from '../../report/json-pieces.ts'
-import {
-  END_OF_ID,
-  findRun,
-  findRunId,
-  resultTexts,
-  withAccess,
-  withRuns,
-  withStore,
-  type StoreFlags,
-  type TextOf,
-} from '../input/stored.ts'
+import { END_OF_ID, findRun, findRunId, withAccess, withRuns, withStore, type StoreFlags } from '../input/stored.ts'
 import { pagesIn } from '../../app/files/stored-points.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
@@ -37,12 +27,14 @@ import { ResultFile, unwritable } from '../output/result-file.ts'
 import { printPieces } from '../output/print-pieces.ts'
 import { renderSummary, summaryShowsSeconds } from '../output/summary.ts'
 import { terminalLanguage } from '../../config/language.ts'
-import { gateResultOf, requireFailOn } from './baseline-gate.ts'
+import { gateResultOf, requireFailOn } from '../../app/single-run/baseline-gate.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
 import { historyEntries, searchIdOf } from '../../../shared/results/views/history-entries.ts'
 import { readShown, secondsOfReport, showsBaseline, type ShowsSeconds } from '../../api/shown-seconds.ts'
 import { readSearches, searchesOfMachine } from '../input/stored-searches.ts'
 import { runLine, searchLine } from '../output/history-lines.ts'
+import { withTolerances } from '../../../shared/compare/tolerate.ts'
+import { resultTexts, type TextOf } from '../../app/files/result-files.ts'
 
 /** `stampede history`: lists the stored runs, newest first, or prints the summary of one run or search. */
 export async function history(
@@ -133,6 +125,7 @@ export interface ReportFlags extends StoreFlags {
   out?: string[]
   format?: string
   baseline?: string
+  tolerance?: string[]
   lang?: string
 }
 
@@ -141,7 +134,9 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
   const outputs = (flags.out ?? ['-']).map((out) => outputOf(out, flags.format))
   const mayCompare = outputs.some(({ format }) => showsBaseline(format))
   if (!mayCompare) {
-    const unused = (['baseline', 'lang'] as const).filter((name) => name in flags).map((name) => `--${name}`)
+    const unused = (['baseline', 'tolerance', 'lang'] as const)
+      .filter((name) => name in flags)
+      .map((name) => `--${name}`)
     flagWarning(unused, msg('flags.format')).forEach(warningPrinter(flags))
   }
   const names = flags.baseline === undefined ? [wanted] : [wanted, flags.baseline]
@@ -153,7 +148,8 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
     const needed = outputs.map(({ format }) => (isWrittenInPieces(format) ? 'none' : secondsOfReport(format, summary)))
     return (['all', 'outline'] as const).find((most) => needed.includes(most)) ?? 'none'
   }
-  await withRuns(names, flags, { textOf, shows }, async ([source, baseline = null]) => {
+  await withRuns(names, flags, { textOf, shows }, async (runs) => {
+    const [source, baseline = null] = withTolerances(runs, flags.tolerance, '--tolerance')
     for (const { format, path } of outputs) {
       const text = await exportPieces(format, { ...source!, baseline }, { language: terminalLanguage(flags.lang) })
       await (path === '-' ? printPieces(text) : writeReport(path, text))
@@ -164,11 +160,12 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
 
 async function writeSearch(
   outputs: readonly { format: ExportFormat; path: string }[],
-  flags: { lang?: string },
+  flags: { lang?: string; tolerance?: string[] },
   view: CapacityView,
   baseline: CapacityView | undefined,
 ): Promise<void> {
-  const { searchDocument } = await import('./search-results.ts')
+  if (flags.tolerance !== undefined)
+    throw new AppError('bad-input', '--tolerance applies to runs, not to capacity searches.', { hint: 'Remove it.' })
   for (const { format, path } of outputs) {
     const text = await searchDocument(format, terminalLanguage(flags.lang), view, baseline)
     if (path === '-') process.stdout.write(text)
@@ -220,6 +217,7 @@ export interface CompareFlags extends StoreFlags {
   out?: string[]
   details?: boolean
   failOn?: string
+  tolerance?: string[]
   lang?: string
   color?: boolean
 }
@@ -235,13 +233,16 @@ export async function compare(wanted: readonly string[], flags: CompareFlags): P
   const ofSearches = await compareIfSearches(wanted, flags, textOf)
   if (ofSearches !== null) return ofSearches
   const outputs = (flags.out ?? []).map((path) => ({ path, format: formatOfComparison(path) }))
-  const runs = await withRuns(wanted, flags, { textOf, shows: () => 'all' }, async (read) => read)
+  const runs = await withRuns(wanted, flags, { textOf, shows: () => 'all' }, async (read) =>
+    withTolerances(read, flags.tolerance, '--tolerance'),
+  )
   const comparison = withResults(compareRuns(runs), runs)
   const language = terminalLanguage(flags.lang)
-  for (const { path, format } of outputs) {
-    const exportAs = format === 'md' ? exportComparisonMarkdown : exportComparison
-    await writeReport(path, format === 'json' ? `${JSON.stringify(comparison)}\n` : await exportAs(runs, { language }))
-  }
+  for (const { path, format } of outputs)
+    await writeReport(
+      path,
+      format === 'json' ? `${JSON.stringify(comparison)}\n` : await exportComparisonAs(format, runs, language),
+    )
   process.stdout.write(
     flags.json === true
       ? `${JSON.stringify(comparison)}\n`

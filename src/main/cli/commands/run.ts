@@ -17,7 +17,6 @@ import { withApp, type Entries } from '../../app/single-run/open-app.ts'
 import { RunWatch, type SingleTask } from '../../app/single-run/run-watch.ts'
 import { stopOnSignal } from './signals.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
-import { decideEnding, judgedBy } from '../../../shared/results/verdict/decide-ending.ts'
 import { withRequestLog } from '../output/request-log.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { msg as scriptMsg } from '../../../shared/messages/en/script.ts'
@@ -91,7 +90,13 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
   const gate =
     flags.failOn === undefined
       ? null
-      : (await import('./baseline-gate.ts')).openGate(flags, baseline, spec, app.storeNotices())
+      : (await import('../../app/single-run/baseline-gate.ts')).openGate(
+          flags,
+          baseline,
+          spec,
+          printLine,
+          app.storeNotices(),
+        )
   for (;;) {
     const ended = await runOnce(app, task, flags, outputs).catch(async (error: unknown) => {
       await reportFailedSetup(app, task, spec, flags, outputs)
@@ -102,13 +107,7 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
     // The run is over, so ignore a single Ctrl-C or SIGTERM: it would only lose the result.
     const signals = stopOnSignal(async () => undefined)
     try {
-      let { summary } = ended
-      if (gate !== null && exitCodeOf(summary, signal) === EXIT.passed) {
-        const result = gate.compare({ summary, spec })
-        await app.addComparison(runId, result)
-        // Not read back from the store: the exit code must be right even if that is not available.
-        summary = { ...summary, ...decideEnding(judgedBy(summary), { baseline: result }) }
-      }
+      const summary = gate !== null && signal === null ? await gate.judge(ended.summary, app) : ended.summary
       if ((signal ?? signals.received()) === null && gate?.needsAnotherRun(summary) === true) continue
       const printed = hasScript(spec) ? await summaryOfScript(app, spec.script, runId, summary) : null
       const run = outputs.needsRun ? ((await app.api['run.get']({ id: runId }).catch(() => null))?.run ?? null) : null
@@ -122,6 +121,10 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
       signals.close()
     }
   }
+}
+
+function printLine(line: string): void {
+  process.stderr.write(`${line}\n`)
 }
 
 /** As in k6, a script whose `setup()` has failed gets its summaries. A pipeline would otherwise read those of an earlier run. */

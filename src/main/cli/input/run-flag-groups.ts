@@ -130,6 +130,11 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
       flags: '--fail-on <verdict>',
       text: 'worse: exit with code 97 if the run is clearly worse than the baseline, or nothing was compared',
     },
+    {
+      flags: '--tolerance <amounts>',
+      text: 'accept being slower than the baseline by "20% and 50ms", or "login: 50%"; repeatable',
+      many: true,
+    },
     { flags: '--allow-saturated', text: 'apply thresholds even if this machine was too slow to send the load in time' },
   ],
   'Output and history:': [

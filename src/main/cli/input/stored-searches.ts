@@ -3,7 +3,8 @@ import { storedSearches } from '../../../shared/capacity/stored-searches.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/capacity.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
-import { END_OF_ID, isFile, resultTexts, type StoreFlags, type TextOf } from './stored.ts'
+import { END_OF_ID, isFile, type StoreFlags } from './stored.ts'
+import { resultTexts, searchInFile } from '../../app/files/result-files.ts'
 
 /** The last capacity searches of this machine. A cluster has only the runs of their levels. */
 export async function searchesOfMachine({ dataDir }: StoreFlags): Promise<CapacityView[]> {
@@ -33,11 +34,4 @@ export async function readSearches(
   if (missing !== undefined)
     throw new AppError('not-found', `There is no file ${missing}.`, { hint: 'Check the path.' })
   throw new AppError('bad-input', msg('capacity.twoSearches'), { hint: msg('capacity.nameSearches') })
-}
-
-async function searchInFile(path: string, textOf: TextOf): Promise<CapacityView | undefined> {
-  if (!existsSync(path)) return undefined
-  const text = await textOf(path)
-  if (!text.includes('"bounds"') || /"schema":\s*"stampede\./.test(text)) return undefined
-  return (await import('../../../shared/capacity/search-file.ts')).parseSearch(text, path)
 }

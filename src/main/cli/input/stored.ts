@@ -11,33 +11,24 @@ import type { Api } from '../../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { parseSummary } from '../../../shared/result-files/summary-schema.ts'
-import { decodeText } from '../../../shared/text-encoding.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../app/app.ts'
 import type { ClusterClient, connectToCluster } from '../../app/cluster/cluster-client.ts'
 import type { ClusterFlags } from '../../config/node-flags.ts'
 import type { ClusterConfig } from '../../config/cluster.ts'
 import { clusterOf, withWaysOut } from '../../app/cluster/cluster-config.ts'
-import { readBytes } from '../../task-files/sources/named-files.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
 import { isStoredRunName } from '../../../shared/imports/openable-files.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
-import {
-  isOwnLoad,
-  isSameVariant,
-  variantName,
-  variantOf,
-  type LoadVariant,
-} from '../../../shared/task/load/load-variant.ts'
-import { msg } from '../../../shared/messages/en/start.ts'
+import { isOwnLoad, variantName, type LoadVariant } from '../../../shared/task/load/load-variant.ts'
 import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import { decorated } from '../../../shared/decorated.ts'
 import { readShown, type ShowsSeconds } from '../../api/shown-seconds.ts'
 import { pagesIn } from '../../app/files/stored-points.ts'
-import type { PointPages } from '../../report/json-pieces.ts'
 import { hasTaskName } from '../../../shared/task/steps/main-request.ts'
+import { resultTexts, runInFile, type RunSource, type TextOf } from '../../app/files/result-files.ts'
+import { fittingBaseline, placeText } from '../../app/single-run/fitting-baseline.ts'
 
 const warn = warningPrinter()
 
@@ -234,14 +225,6 @@ export function onlyOne<T>(all: readonly T[], wanted: string, { idOf, names, kin
   return found
 }
 
-/** A run with its results, from the store or from a file. */
-interface RunSource extends ComparableRun {
-  /** Null for a results file. */
-  run: Run | null
-  /** Reads the points of a stored run, while its store is open. */
-  pages?: PointPages
-}
-
 /**
  * Reads each argument as a results file, a .stampede file or a stored run. Opens the store only for stored runs, and
  * until `use` has ended.
@@ -283,30 +266,6 @@ export function isFile(wanted: string): boolean {
   return /\.(?:json|stampede)$/i.test(wanted) || (/[./\\]/.test(wanted) && existsSync(wanted))
 }
 
-export type TextOf = (path: string) => Promise<string>
-
-/** Reads each file of results once, because it may be a pipe. */
-export function resultTexts(): TextOf {
-  const texts = new Map<string, Promise<string>>()
-  return (path) => {
-    // Windows PowerShell writes `--json > result.json` as UTF-16.
-    if (!texts.has(path))
-      texts.set(
-        path,
-        readBytes(path, 'result file').then((bytes) => decodeText(bytes, path)),
-      )
-    return texts.get(path)!
-  }
-}
-
-async function runInFile(path: string, textOf: TextOf): Promise<RunSource> {
-  if (!existsSync(path)) throw new AppError('not-found', `There is no file ${path}.`, { hint: 'Check the path.' })
-  const text = await textOf(path)
-  if (!isStoredRunName(path)) return { run: null, spec: null, summary: parseSummary(text, path) }
-  const { run, summary } = (await import('../../../shared/result-files/run-bundle.ts')).parseRunBundle(text)
-  return { run, summary, spec: run.spec, tags: run.tags }
-}
-
 /** How many of the newest runs are searched for a baseline. */
 const MAX_RUNS = 1000
 
@@ -339,7 +298,7 @@ export async function readBaseline(
     process.stderr.write(`There is no baseline yet: ${wanted} does not exist. Create it with: -o ${output}\n`)
     return null
   }
-  if (wanted !== 'last') return ofVariant(ofEnvironment(await readRun(wanted, store), environment), variant)
+  if (wanted !== 'last') return fittingBaseline(await readRun(wanted, store), environment, variant)
   const last = await lastRun(store, { taskName, environment, variant }, own)
   if (last?.isOfSameServers === false)
     process.stderr.write(
@@ -384,28 +343,6 @@ async function earlierRuns(
     const same = finished.find((run) => mayBeSameServers(serversOfRun(run), own))
     if (same !== undefined || runs.length < limit || limit >= MAX_RUNS) return { same, newest: finished[0] }
   }
-}
-
-function ofEnvironment(baseline: ComparableRun, environment: string): ComparableRun {
-  const its = baseline.summary.run.environment ?? ''
-  if (its === environment) return baseline
-  throw new AppError(
-    'bad-input',
-    `--baseline: that run was ${placeText(its)}, but this one is ${placeText(environment)}.`,
-    { hint: 'Keep one baseline per environment. To compare two environments, use: stampede compare' },
-  )
-}
-
-function ofVariant(baseline: ComparableRun, variant: LoadVariant): ComparableRun {
-  const its = baseline.spec === null ? baseline.summary.run : variantOf(baseline.spec)
-  if (isSameVariant(its, variant)) return baseline
-  throw new AppError('bad-input', msg('variant.otherBaseline', { its: variantName(its), own: variantName(variant) }), {
-    hint: msg('variant.ownBaseline'),
-  })
-}
-
-function placeText(environment: string): string {
-  return environment === '' ? 'without an environment' : `in the environment "${environment}"`
 }
 
 function orNone(error: unknown): null {

@@ -45,7 +45,7 @@ export const UNUSED_FLAGS: readonly UnusedFlags[] = [
   { commands: SEARCHES, flags: ['--abort-on-fail'], why: msg('flags.searchAbort') },
   {
     commands: SEARCHES,
-    flags: ['--ndjson', '--summary-export', '--baseline', '--fail-on', ...OF_K6_SUMMARY],
+    flags: ['--ndjson', '--summary-export', '--baseline', '--fail-on', '--tolerance', ...OF_K6_SUMMARY],
     why: msg('flags.searchOutput'),
   },
   { commands: SEARCHES, flags: ['--profile'], why: msg('flags.searchProfile') },

@@ -18,7 +18,13 @@ import { comparedSeriesRows } from './target-rows.ts'
 type Paint = ReturnType<typeof painter>
 
 const MAX_LABEL = 48
-const CHANGE_MARKS: Record<Change, string> = { better: '✓', worse: '✕', 'within-noise': '=', 'not-judged': ' ' }
+const CHANGE_MARKS: Record<Change, string> = {
+  better: '✓',
+  worse: '✕',
+  tolerated: '≈',
+  'within-noise': '=',
+  'not-judged': ' ',
+}
 const LETTERS = 'ABCD'
 /** The figures that are printed for each scenario; `--json` has all. */
 const OF_SCENARIO: ReadonlySet<RowMetric> = new Set(['rate', 'errors', 'p50', 'p75', 'p90', 'p95', 'p99'])

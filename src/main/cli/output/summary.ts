@@ -1,4 +1,4 @@
-import { changeText, metricValue } from '../../../shared/compare/change-text.ts'
+import { runName, changeText, metricValue } from '../../../shared/compare/change-text.ts'
 import type { Comparison } from '../../../shared/compare/compare.ts'
 import { bytes, bytesPerSecond, count, elapsed, latency, percent, rate } from '../../../shared/format.ts'
 import { comparisonText, type ComparisonTextKey } from '../../../shared/locales/comparison.ts'
@@ -205,7 +205,7 @@ function timeRows(
   const line = (name: string, response: string, service: string, change: string): string =>
     `${pad(name, 8)}${pad(response, 16)}${showsService ? paint('dim', pad(service, 16)) : ''}${change}`.trimEnd()
   const base =
-    against === null ? '' : paint('dim', `${word('baseline')} ${against.baseline.runs[0]?.id.slice(-8) ?? ''}`)
+    against === null ? '' : paint('dim', `${word('baseline')} ${visible(runName(against.baseline.runs[0]!))}`)
   const change = (name: (typeof ROWS)[number]): string => (against === null ? '' : changeOf(name, against, paint))
   return [
     '',

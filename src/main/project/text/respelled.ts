@@ -8,6 +8,7 @@ import { unquote } from '../../../shared/task/expressions/quotes.ts'
 import { textOfThreshold } from '../../../shared/task/schema/parts/expressions-schema.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import { formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
+import { formatTolerance, parseTolerance } from '../../../shared/task/thresholds/tolerance.ts'
 
 /** A parsed task has its expressions in canonical form. An edit of one keeps the quotes and spaces that the file has. */
 
@@ -29,6 +30,7 @@ const LANGUAGES: readonly Canonical[] = [
   canonical(parseExtraction, ({ extraction }) => formatExtraction(extraction)),
   canonical(parseExpectation, ({ expectation }) => formatExpectation(expectation)),
   canonical(parseThreshold, ({ threshold }) => formatThreshold(threshold)),
+  canonical(parseTolerance, ({ tolerance }) => formatTolerance(tolerance)),
 ]
 
 /** The written form of `before`, with the words that `after` has changed. Just `after` if that would mean something else. */

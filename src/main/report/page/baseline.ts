@@ -1,4 +1,4 @@
-import { changeText, metricValue } from '../../../shared/compare/change-text.ts'
+import { changeText, metricValue, runName } from '../../../shared/compare/change-text.ts'
 import { metricRows } from '../../../shared/compare/part-rows.ts'
 import { card, html, table, type Markup } from './markup.ts'
 import type { ReportView } from './view.ts'
@@ -19,7 +19,7 @@ export function baselineTable({ data: { baseline }, words, sentence, section }: 
   const notes = baseline.warnings.map((warning) => html`<p class="note">▲ ${sentence(warning)}</p>`)
   const heads = [
     words('report.metric'),
-    words('report.baseline', { run: baseline.runs[0]?.id.slice(-8) ?? '' }),
+    words('report.baseline', { run: runName(baseline.runs[0]!) }),
     words('report.thisRun'),
     words('report.change'),
   ]

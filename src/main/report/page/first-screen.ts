@@ -145,12 +145,12 @@ function barHead(name: string, share: number): Markup {
 
 function change({ overview, words }: ReportView): Markup | null {
   if (overview.change === null) return null
-  const { changes, note } = overview.change
+  const { title, changes, note } = overview.change
   const rows = changes.map(
     ({ name, before, now, tone }) =>
       html`<tr><th scope="row" title="${name}"><span class="mark ${tone}" role="img" aria-label="${words(tone === 'bad' ? 'change.worse' : 'change.better')}">${tone === 'bad' ? '✕' : '✓'}</span>${name}</th><td>${before} → <b class="${tone}">${now}</b></td></tr>`,
   )
-  return card('change', words('result.since'), [
+  return card('change', title, [
     rows.length > 0 && html`<table aria-labelledby="change"><tbody>${rows}</tbody></table>`,
     note !== '' &&
       (rows.length === 0 ? html`<p>${note}</p>` : html`<p class="note"><a href="#fold-baseline">${note}</a></p>`),

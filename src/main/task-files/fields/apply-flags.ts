@@ -51,6 +51,7 @@ function applyResultFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): v
     checks: flags.check,
     thresholds: flags.threshold,
     abortOnFail: flags.abortOnFail,
+    tolerances: flags.tolerance,
   })
   if (flags.tag !== undefined)
     raw['tags'] = { ...(isRecord(raw['tags']) && raw['tags']), ...parsePairs(flags.tag, '--tag', 'tag', problems) }
@@ -103,6 +104,7 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
   ['vars', 'var', '--var'],
   ['checks', 'check', '--check'],
   ['thresholds', 'threshold', '--threshold'],
+  ['tolerances', 'tolerance', '--tolerance'],
   ['tags', 'tag', '--tag'],
   ['name', 'name', '--name'],
 ]

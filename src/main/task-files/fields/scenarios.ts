@@ -22,6 +22,8 @@ import { requireParsed } from '../../../shared/task/schema/task-schema.ts'
 import { mayHaveTransactions } from '../../../shared/task/steps/flow.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import { hasScenarios } from '../../../shared/task/parts.ts'
+import { withTolerancesOf } from '../../../shared/task/scenarios/part-names.ts'
+import { formatTolerance, tolerancesIn } from '../../../shared/task/thresholds/tolerance.ts'
 
 /**
  * Returns the chosen scenario as a task of its own, without its start delay. Returns the whole task if none is chosen.
@@ -42,13 +44,22 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
     forScenario(expression, { ...chosen.spec, name, load }, [...names, ...ofOthers], notes),
   )
   const alone = {
-    ...chosen.spec,
+    ...withTolerancesOf(asScenario(spec, name), chosen.spec),
     load,
     ...(spec.monitors && { monitors: spec.monitors }),
     thresholds: [...new Set([...chosen.spec.thresholds, ...ofTask])],
   }
   const { wholeThresholds: __, ...script } = { ...alone.script }
   return requireParsed(parseWrittenTask({ ...alone, ...(alone.script && { script }) }))
+}
+
+/** The tolerance of the chosen scenario becomes that of the run. */
+function asScenario(spec: TaskSpec, scenario: string): TaskSpec {
+  const all = tolerancesIn(spec.tolerances)
+  const own = all.find(({ name }) => name === scenario)
+  if (own === undefined) return spec
+  const others = all.filter((one) => one !== own && one.name !== undefined)
+  return { ...spec, tolerances: [{ percent: own.percent, ms: own.ms }, ...others].map(formatTolerance) }
 }
 
 /**

@@ -68,6 +68,7 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   check?: string[]
   threshold?: string[]
   abortOnFail?: boolean
+  tolerance?: string[]
   /** `URL` or `name=URL`. */
   monitor?: string[]
   traceparent?: boolean

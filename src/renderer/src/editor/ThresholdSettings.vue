@@ -7,8 +7,10 @@ import type { Draft } from './draft/draft.ts'
 import ThresholdsCard from './checks/ThresholdsCard.vue'
 import { metricScopes } from './metric-scopes.ts'
 import { scopesOf, scopesOfRun } from './steps/threshold-scopes.ts'
+import TolerancesCard from './checks/TolerancesCard.vue'
+import { namesIn } from './steps/step-order.ts'
 
-/** The thresholds of the task. With scenarios, one card for the selected scenario and one for the whole run. */
+/** The thresholds and tolerances of the task. With scenarios, one card for the selected scenario and one for the whole run. */
 const props = defineProps<{ draft: Draft }>()
 const { t } = useText()
 const environments = useEnvironments()
@@ -16,6 +18,11 @@ const monitors = computed(() => [
   ...withNames(props.draft.form.monitors.map((one) => ({ ...one, name: one.name.trim() || undefined }))),
   ...environments.all.flatMap((one) => one.monitors ?? []),
 ])
+const names = computed(() => {
+  const { form } = props.draft
+  const workloads = form.scenarios.length === 0 ? [form] : form.scenarios
+  return [...form.scenarios.map(({ name }) => name), ...workloads.flatMap((one) => (one.stepwise ? namesIn(one) : []))]
+})
 </script>
 
 <template>
@@ -38,4 +45,5 @@ const monitors = computed(() => [
     :monitors="monitors"
     path="task.thresholds"
   />
+  <TolerancesCard :rows="draft.form.tolerances" :names="draft.form.script ? null : names" />
 </template>

@@ -28,6 +28,7 @@ const ORDERS = {
 export const CHANGES: Record<Change, { mark: string; tone: string }> = {
   better: { mark: '✓', tone: 'ok' },
   worse: { mark: '✕', tone: 'bad' },
+  tolerated: { mark: '≈', tone: 'dim' },
   'within-noise': { mark: '=', tone: 'dim' },
   'not-judged': { mark: '', tone: 'dim' },
 }

@@ -112,6 +112,16 @@ export const editorText = {
   'editor.keepAlive': { en: 'Reuse connections', 'zh-CN': '复用连接' },
   'editor.keepAliveNote': { en: 'Off: a new connection for every request.', 'zh-CN': '关闭后每个请求新建连接。' },
   'editor.abortOnFail': { en: 'Stop the run as soon as a threshold fails', 'zh-CN': '任一标准未满足即停止运行' },
+  'tolerance.title': { en: 'Tolerances', 'zh-CN': '容差' },
+  'tolerance.sub': { en: 'compared with the baseline', 'zh-CN': '与基线相比' },
+  'tolerance.default': {
+    en: 'A run is worse if it is slower by more than {percent} % and {ms} ms, or has more errors.',
+    'zh-CN': '变慢超过 {percent}% 且超过 {ms} ms，或错误增多，即判定为变差。',
+  },
+  'tolerance.whole': { en: 'Whole run', 'zh-CN': '整次运行' },
+  'tolerance.percent': { en: 'Slower by %', 'zh-CN': '变慢（%）' },
+  'tolerance.ms': { en: 'and by ms', 'zh-CN': '且变慢（ms）' },
+  'tolerance.add': { en: 'Add tolerance', 'zh-CN': '添加容差' },
   'editor.follow': { en: 'Follow redirects', 'zh-CN': '跟随重定向' },
   'editor.followNote': {
     en: 'At most 10. Each redirect counts as a request.',

@@ -181,6 +181,8 @@ export const taskFieldText = {
   'threshold.stat.min': { en: 'Minimum', 'zh-CN': '最小值' },
   'threshold.stat.max': { en: 'Maximum', 'zh-CN': '最大值' },
   'threshold.status': { en: 'Only with status', 'zh-CN': '仅限状态码' },
+  'threshold.window': { en: 'In every window of', 'zh-CN': '每个时间窗口的长度' },
+  'threshold.noWindow': { en: 'whole run, or 1m', 'zh-CN': '整次运行，或 1m' },
   'threshold.anyStatus': { en: 'any, or 200, 5xx', 'zh-CN': '不限，或 200、5xx' },
   ...thresholdMetricText('threshold.field.', 'field'),
   ...thresholdMetricText('threshold.of.', 'choice'),

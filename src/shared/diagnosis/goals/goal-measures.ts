@@ -25,7 +25,8 @@ export interface GoalMeasure {
 /** One for each part of the run that a threshold applies to. Empty if the seconds of a run lack its figure. */
 export function measuresOf(goal: JudgedThreshold, summary: Summary): GoalMeasure[] {
   const parsed = parseThreshold(goal.expression)
-  if (!parsed.ok || goal.value === null) return []
+  // The result of a window says itself when it was missed.
+  if (!parsed.ok || goal.value === null || goal.window !== undefined) return []
   const { threshold } = parsed
   const measure = measureOf(threshold)
   if (measure === null) return []

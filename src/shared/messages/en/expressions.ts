@@ -100,6 +100,17 @@ export const expressions = {
   'selector.needsQuotes': '{language} needs a selector in quotes, but is followed by {value}.',
   'selector.invalid': 'The selector {selector} is not valid: {reason}',
   'selector.noMarkup': 'neither HTML nor well-formed XML',
+  'tolerance.invalid': '{value} is not a valid tolerance.',
+  'tolerance.example': 'For example, write: 20% and 50ms, 10% or 50ms; for a step, login: 50% and 200ms.',
+  'tolerance.twice': '{value} applies to the same as an earlier tolerance.',
+  'tolerance.keepOne': 'Keep one of the two. It can have both amounts: 20% and 50ms.',
+  'tolerance.unknown': 'There is no step, transaction or scenario named {name}.',
+  'tolerance.removeName': 'Remove the name, so that the tolerance applies to the whole run.',
+  'threshold.noWindows': '{threshold} cannot apply to every window.',
+  'threshold.windowExample':
+    'Only the response time and errors of the run, or of one step, transaction or scenario can: login: p95<300ms in every 1m.',
+  'threshold.windowInvalid': '{value} is not a valid length of a window.',
+  'threshold.windowLengths': 'Write whole seconds up to 2 minutes, or whole minutes: in every 30s, in every 5m.',
   'threshold.example':
     'For example, write: p99<200ms, errors<1%, rate>=95%, checks>99% or requests>1000; for a step, login: p95<300ms.',
   'threshold.invalid': '{threshold} is not a valid threshold.',

@@ -11,8 +11,9 @@ export const results = {
   'verdict.passed': 'All {n} thresholds are met.',
   'verdict.passed.one': 'The threshold {expression} is met.',
   'figure.bothErrors': '{iterations} of iterations and {requests} of requests',
+  'figure.inWindow': '{value} from {from} to {to}',
   'verdict.failed': '{name} was {value}, the threshold is {expression}.',
-  'verdict.failed.more': '{name} was {value}, the threshold is {expression}; {n} more failed.',
+  'verdict.failed.others': '{name} was {value}, the threshold is {expression}; also failed: {others}.',
   'verdict.failed.unmeasured': 'Nothing was measured for the threshold {expression}.',
   'verdict.failed.incomplete':
     'No iteration was completed, so nothing was measured for the threshold {expression}. Run the test for longer.',

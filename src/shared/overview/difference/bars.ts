@@ -9,7 +9,13 @@ import type { BarPair } from './blocks.ts'
 import type { ShownFigure } from './figures.ts'
 import type { Pair } from './pair.ts'
 
-const TONES = { worse: 'bad', better: 'ok', 'within-noise': 'plain', 'not-judged': 'plain' } as const
+const TONES = {
+  worse: 'bad',
+  better: 'ok',
+  tolerated: 'plain',
+  'within-noise': 'plain',
+  'not-judged': 'plain',
+} as const
 /** A threshold further away than this would leave too little room for the bars. */
 const MAX_LIMIT_FACTOR = 3
 /** Larger shares of errors are drawn out of 100 %. Smaller ones could then not be seen. */
@@ -73,6 +79,7 @@ function statText(stat: string, words: DifferenceWords): string {
 }
 
 function amountOf({ part, judged, verdict, values }: ShownFigure, pair: Pair, words: DifferenceWords): string {
+  if (verdict === 'tolerated') return words('change.accepted', { change: change(values[1] / values[0] - 1) })
   if (TONES[verdict] === 'plain') return pair.comparable ? words(isUndecided(part) ? 'diff.open' : 'diff.noChange') : ''
   const [before, after] = values
   if (judged.unit === 'share' || before <= 0) return ''

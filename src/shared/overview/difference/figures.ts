@@ -127,7 +127,10 @@ function limitsOf({ results }: Pair, part: ComparedPart): TimeLimit[] {
   return results[1].thresholds
     .flatMap((result) => {
       const threshold = thresholdOf(result)
-      const isTime = threshold?.metric === 'response' && threshold.status === undefined && result.unit === 'ms'
+      const isTime =
+        threshold?.metric === 'response' &&
+        (threshold.status ?? threshold.everyMs) === undefined &&
+        result.unit === 'ms'
       return isTime && threshold.operator.startsWith('<') ? { result, threshold } : []
     })
     .filter((limit) => distance(limit) < Infinity)

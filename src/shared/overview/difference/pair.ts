@@ -5,7 +5,7 @@ import type { StepRow } from '../../results/views/step-rows.ts'
 import { shortNames } from '../parts.ts'
 
 /** The first run of a comparison, and one of the others. */
-export interface Pair extends Pick<Comparison, 'comparable' | 'metrics' | 'cannotTell'> {
+export interface Pair extends Pick<Comparison, 'comparable' | 'metrics' | 'cannotTell' | 'tolerances'> {
   scenarios: NonNullable<Comparison['scenarios']>
   /** Those that at least one of the two runs has executed. */
   steps: NonNullable<Comparison['steps']>
@@ -39,6 +39,7 @@ export function pairOf(comparison: FullComparison, run: number): Pair {
     ...parts,
     ...cannotTellOf(parts),
     comparable: comparison.comparable,
+    tolerances: comparison.tolerances,
     results: both((place) => comparison.results[place]!),
     rows,
     planned,

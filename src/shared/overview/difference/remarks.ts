@@ -1,5 +1,5 @@
 import { comparedParts, isUndecided, mayHaveChanged, type ComparedPart } from '../../compare/cannot-tell.ts'
-import { warningsByLetter } from '../../compare/change-text.ts'
+import { tolerancesText, warningsByLetter } from '../../compare/change-text.ts'
 import { partKey } from '../../compare/part-name.ts'
 import { RUN_LETTERS } from '../../compare/run-colours.ts'
 import { count, elapsed } from '../../format.ts'
@@ -11,11 +11,12 @@ import { partText } from './bars.ts'
 import { outerParts } from './figures.ts'
 import type { Pair } from './pair.ts'
 import type { FullComparison } from '../../compare/comparison.ts'
+import { toleratedText } from '../change.ts'
 
 /** What a comparison names besides its figures. */
 
 export interface NamedList {
-  key: 'newErrors' | 'new' | 'gone' | 'unreached' | 'reached' | 'undecided' | 'unchanged'
+  key: 'newErrors' | 'new' | 'gone' | 'unreached' | 'reached' | 'tolerated' | 'undecided' | 'unchanged' | 'tolerance'
   label: string
   text: string
 }
@@ -42,8 +43,10 @@ export function namedLists(pair: Pair, wording: DifferenceWording): NamedList[] 
     gone: names(gone),
     unreached: names(onlyIn(before, after).filter((row) => !gone.includes(row))),
     reached: names(onlyIn(after, before).filter((row) => !added.includes(row))),
+    tolerated: toleratedText(pair, after, words),
     undecided: open && words('diff.tooLittle', { names: open }),
     unchanged: pair.comparable ? names(outerParts(pair, comparedParts(pair)).filter(isUnchanged)) : '',
+    tolerance: pair.comparable ? tolerancesText(pair, words) : '',
   }
   return (Object.keys(texts) as NamedList['key'][])
     .filter((key) => texts[key] !== '')
@@ -77,7 +80,11 @@ function hasChanged({ metrics }: ComparedPart): boolean {
 }
 
 function isUnchanged(part: ComparedPart): boolean {
-  return !hasChanged(part) && !isUndecided(part)
+  return !hasChanged(part) && !isTolerated(part) && !isUndecided(part)
+}
+
+export function isTolerated({ metrics }: ComparedPart): boolean {
+  return metrics.some(({ figures }) => figures[1]?.verdict === 'tolerated')
 }
 
 /** A transaction stands for its steps. */

@@ -5,8 +5,9 @@ import { labelsOf, partText } from './bars.ts'
 import { barText, type BarPair } from './blocks.ts'
 import { isOver, type ShownFigure } from './figures.ts'
 import type { Pair } from './pair.ts'
-import { listText, undecidedParts } from './remarks.ts'
+import { isTolerated, listText, undecidedParts } from './remarks.ts'
 import { thresholdKey, type ThresholdChange, type ThresholdState } from './thresholds.ts'
+import { comparedParts } from '../../compare/cannot-tell.ts'
 
 /** The sentences of the headline of a comparison. */
 
@@ -39,7 +40,8 @@ function unchangedSentence(pair: Pair, words: DifferenceWords): string {
   const open = undecidedParts(pair).map((part) =>
     pair.nameOf(part) === '' ? words('compare.wholeRun') : quoted(partText(part, pair, words), words),
   )
-  return open.length === 0 ? words('diff.same') : words('diff.sameSoFar', { names: listText(open, words, MAX_NAMED) })
+  if (open.length > 0) return words('diff.sameSoFar', { names: listText(open, words, MAX_NAMED) })
+  return words(comparedParts(pair).some(isTolerated) ? 'diff.onlyTolerated' : 'diff.same')
 }
 
 /** Names the changes after the first. */

@@ -72,7 +72,7 @@ function subjectOf(result: JudgedThreshold): string {
   const threshold = thresholdOf(result)
   if (threshold === null) return thresholdKey(result)
   const unit = 'unit' in threshold ? threshold.unit : ''
-  return JSON.stringify([result.scenario, formatMetric(threshold), threshold.operator[0], unit])
+  return JSON.stringify([result.scenario, formatMetric(threshold), threshold.operator[0], unit, threshold.everyMs])
 }
 
 function changeOfThreshold([before, after]: Match, pair: Pair, words: DifferenceWords): ThresholdChange {

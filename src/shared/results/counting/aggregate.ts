@@ -16,7 +16,7 @@ import { profileDuration, type LoadPlan } from '../../task/load/load.ts'
 import { JsonText } from '../../changes/change.ts'
 import { LoadComparison, type SavedComparison } from './load-comparison.ts'
 import type { Measurement, Sums } from './figures/measurement.ts'
-import { RunFigures, type MeasuredRun } from './figures/run-figures.ts'
+import { RunFigures, type MeasuredRun, type SavedFigures } from './figures/run-figures.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './totals/node-total.ts'
 import { type MergedSecond, type SavedSecond, OpenSeconds } from './totals/open-second.ts'
 import { RECENT_SECONDS } from './figures/recent-totals.ts'
@@ -49,13 +49,14 @@ import { absencesAfter, NO_ABSENCES, type Absences } from './totals/absent-users
 import { OpenConnections, type HeldInWarmup, type SavedConnections } from './totals/open-connections.ts'
 import type { Workload } from '../../task/workload.ts'
 import { expandedTask } from '../../task/scenarios/scenarios.ts'
+import { WindowSlices, type SavedSlices } from './totals/window-slices.ts'
 
 /** The saved state, as written by {@link RunAggregate.serialize}. The load is stored separately. */
-interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, WithServers {
+interface Saved extends SavedComparison, SavedFigures, SavedGauges, SavedLimits, WithLog, WithServers {
   total: SavedTotal
   errors: ErrorGroup[]
   health: HealthRange[]
-  failingSinceMs: (number | null)[]
+  slices?: SavedSlices
   nodes: [string, NodeTotal][]
   open: [number, SavedSecond][]
   recent: MergedSecond[]
@@ -85,6 +86,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
   absences: Absences = NO_ABSENCES
   readonly #spec: Workload
   gauges: RunGauges
+  slices: WindowSlices
   openConnections = new OpenConnections()
   /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
   readonly #expressions: string[] | null
@@ -127,6 +129,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
     const isScript = hasScript(spec)
     this.#spec = spec
     this.gauges = new RunGauges(expandedTask(spec))
+    this.slices = new WindowSlices(spec)
     this.#total = new TallyTotal(namedInThresholds(spec), defaultChecksOf(spec))
     this.#expressions = isScript ? null : checkLabels(spec)
     this.#parts = isScript ? null : measuredParts(spec)
@@ -148,6 +151,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
     readCells(tally.late)
     const cells = this.#total.add(tally)
     this.#sums = this.#basis = null
+    if (!this.slices.isEmpty) this.slices.add(second, tally, this.#measured, this.#total.names.placesOf(tally).steps)
     this.openConnections.add(sample, this.#parts ?? [], this.#load.warmupMs)
     this.openConnections.writeTo(this.#total, this.#parts ?? [])
     if (failure !== undefined && this.scriptFailure?.endsRun !== true) this.scriptFailure = failure
@@ -187,6 +191,8 @@ export class RunAggregate implements Measurement, MeasuredRun {
     this.#dropClosed()
     this.#basis = null
     this.#events.push(...this.figures.judgeSecond(merged.point))
+    // The last window stays open for the responses after the load, and the parent run may be behind.
+    this.slices.dropBefore(Math.min(this.#next, this.#keptFrom, sendingEndMs(this.#load, this.#stopAtMs) / 1000))
     if (!warmup) this.#limits.addPoint(merged.point, this.#load)
     return merged.point
   }
@@ -420,7 +426,8 @@ export class RunAggregate implements Measurement, MeasuredRun {
       total: this.#total.save(),
       errors: this.#errors.list(),
       health: this.#health.list(),
-      failingSinceMs: this.figures.save(),
+      ...this.figures.save(),
+      ...this.slices.save(),
       ...this.gauges.save(),
       ...this.openConnections.save(),
       nodes: [...this.#nodes],
@@ -457,7 +464,8 @@ export class RunAggregate implements Measurement, MeasuredRun {
     this.#total = TallyTotal.restore(saved.total, namedInThresholds(spec), defaultChecksOf(this.#spec))
     this.#errors = ErrorGroups.restore(saved.errors)
     this.#health = HealthRanges.restore(saved.health)
-    this.figures = new RunFigures(expandedTask(this.#spec), this, saved.failingSinceMs)
+    this.figures = new RunFigures(expandedTask(this.#spec), this, saved)
+    this.slices = new WindowSlices(this.#spec, saved.slices)
     this.#nodes = new Map(saved.nodes)
     this.#open = OpenSeconds.restore(saved.open)
     this.#comparison = this.#newComparison(spec, saved)

@@ -12,7 +12,7 @@ import type { Sums } from '../counting/figures/measurement.ts'
 import { OpenConnections, type SavedConnections } from '../counting/totals/open-connections.ts'
 import type { MergedSecond } from '../counting/totals/open-second.ts'
 import { RECENT_SECONDS } from '../counting/figures/recent-totals.ts'
-import { RunFigures, type MeasuredRun } from '../counting/figures/run-figures.ts'
+import { RunFigures, type MeasuredRun, type SavedFigures } from '../counting/figures/run-figures.ts'
 import { RunGauges, type SavedGauges } from '../counting/series/run-gauges.ts'
 import type { Point, RunEvent } from '../summary.ts'
 import { mergeSeconds } from './merged-second.ts'
@@ -36,9 +36,8 @@ export interface MeasuredScenario {
 }
 
 /** The saved state, as written by {@link ScenarioResults.save}. The results of the scenarios are saved with their runs. */
-interface Saved extends SavedGauges {
+interface Saved extends SavedFigures, SavedGauges {
   next: number
-  failingSinceMs: (number | null)[]
   events: RunEvent[]
   openConnections?: SavedConnections
 }
@@ -71,14 +70,14 @@ export class ScenarioResults implements MeasuredRun {
    * @param saved written by {@link save}. Throws AppError `bad-input` for another text.
    */
   constructor(spec: TaskSpec, scenarios: readonly MeasuredScenario[], saved?: string) {
-    const { next, failingSinceMs, events, openConnections, ...gauges } = saved === undefined ? NEW : parsed(saved)
+    const { next, events, openConnections, ...state } = saved === undefined ? NEW : parsed(saved)
     this.scenarios = scenarios
     this.measurements = scenarios.map(({ aggregate }) => aggregate)
     this.#openConnections = new OpenConnections(openConnections)
     const task = expandedTask(spec)
-    this.gauges = new RunGauges(task, gauges)
+    this.gauges = new RunGauges(task, state)
     this.#named = namedInThresholds(spec)
-    this.figures = new RunFigures(task, this, failingSinceMs)
+    this.figures = new RunFigures(task, this, state)
     this.#events = [...events]
     this.nextSecond = next
     for (let second = Math.max(0, next - RECENT_SECONDS); second < next; second++) this.#keep(second)
@@ -111,7 +110,7 @@ export class ScenarioResults implements MeasuredRun {
   save(): JsonText {
     return new JsonText({
       next: this.nextSecond,
-      failingSinceMs: this.figures.save(),
+      ...this.figures.save(),
       ...this.gauges.save(),
       ...this.#openConnections.save(),
       events: this.#events,

@@ -46,6 +46,7 @@ import { queueWarnings } from './queue-warnings.ts'
 import { hasScenarios } from '../../task/parts.ts'
 import { reachedUsers } from '../views/reached-level.ts'
 import { onlyWorkload } from '../../task/workload.ts'
+import { releaseIn } from '../release.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -162,6 +163,7 @@ function resultsOf(figures: RunFigures, meta: SummaryMeta, evidence: Evidence): 
 function describeRun(figures: RunFigures, { run, lane, events }: SummaryMeta): Summary['run'] {
   const { load } = figures
   const { duration: _, ...variant } = variantOf(run.spec)
+  const release = releaseIn(run.spec.tags)
   return {
     id: run.id,
     taskId: run.taskId,
@@ -181,6 +183,8 @@ function describeRun(figures: RunFigures, { run, lane, events }: SummaryMeta): S
     ...variant,
     ...mergeServers([run, figures.reached]),
     ...(run.preparation?.machine !== undefined && { machine: run.preparation.machine }),
+    ...(release !== null && { release }),
+    ...(run.spec.tolerances && { tolerances: run.spec.tolerances }),
   }
 }
 

@@ -354,6 +354,8 @@ function rates({ totals }: Evidence): { achieved: string; target: Message | stri
   return { achieved: rate(totals.achievedRate, unit), target: rate(totals.targetRate, unit) }
 }
 
+const MAX_NAMED = 3
+
 function failedThresholdsText(thresholds: readonly JudgedThreshold[], completed: number): Message {
   const unmet = thresholds.filter(({ ok }) => !ok)
   const measured = unmet.find(({ value }) => value !== null)
@@ -362,9 +364,13 @@ function failedThresholdsText(thresholds: readonly JudgedThreshold[], completed:
     return msg(completed === 0 ? 'verdict.failed.incomplete' : 'verdict.failed.unmeasured', {
       expression: figures.expression,
     })
+  const others = unmet.filter((one) => one !== measured).map((one) => shownThreshold(one).expression)
   return unmet.length === 1
     ? msg('verdict.failed', figures)
-    : msg('verdict.failed.more', { ...figures, n: unmet.length - 1 })
+    : msg('verdict.failed.others', {
+        ...figures,
+        others: others.slice(0, MAX_NAMED).join(', ') + (others.length > MAX_NAMED ? ', …' : ''),
+      })
 }
 
 function passedThresholdsText(key: 'verdict.passed' | 'live.passing', thresholds: readonly JudgedThreshold[]): Message {

@@ -1,4 +1,4 @@
-import { latency, percent, count, rate, type RatePeriod } from '../../format.ts'
+import { elapsed, latency, percent, count, rate, type RatePeriod } from '../../format.ts'
 import type { JudgedThreshold } from '../counting/figures/evidence.ts'
 import type { ThresholdResult, RunEvent, ErrorGroup } from '../summary.ts'
 import { partName, shownResult } from '../counting/figures/threshold-value.ts'
@@ -14,6 +14,7 @@ import {
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import type { Translatable } from '../../messages/message.ts'
 import { pauseLength } from '../pauses.ts'
+import { formatDuration } from '../../duration.ts'
 
 const PLAIN_LIMIT = /(?:\)|\b(?:avg|min|max))[<>!]=?-?[\d.]+$/
 
@@ -36,7 +37,10 @@ export function thresholdLabel(expression: string, t: Words<RunTextKey>): string
   // A limit without a unit belongs to a metric that is not a time, see `withUnit` in `threshold-watch.ts`.
   const limit = PLAIN_LIMIT.test(expression) ? String(threshold.limit) : thresholdLimitText(threshold)
   const status = threshold.status === undefined ? '' : ` (HTTP ${threshold.status})`
-  return `${step}${metricName(threshold, t)}${status} ${operatorSign(threshold.operator)} ${limit}`
+  const label = `${step}${metricName(threshold, t)}${status} ${operatorSign(threshold.operator)} ${limit}`
+  return threshold.everyMs === undefined
+    ? label
+    : t('threshold.inEvery', { label, length: formatDuration(threshold.everyMs) })
 }
 
 /** Name of the metric only: `p99`, `service p99`, `errors`. */
@@ -51,9 +55,11 @@ function metricName(threshold: Threshold, t: Words<RunTextKey>): string {
   return threshold.metric === 'response' ? stat : t(`threshold.${threshold.metric}`, { stat })
 }
 
-/** The measured value with its unit, and the transaction that has it if the threshold applies to each. */
+/** The measured value with its unit, and the transaction or window that has it if the threshold applies to each. */
 export function thresholdValue(result: ThresholdResult): string {
-  return result.worst === undefined ? shownResult(result) : `${shownResult(result)} (${partName(result.worst)})`
+  const { worst, window } = result
+  const place = window ? `${elapsed(window.fromMs)}–${elapsed(window.toMs)}` : worst && partName(worst)
+  return place === undefined ? shownResult(result) : `${shownResult(result)} (${place})`
 }
 
 export function thresholdLimitText(threshold: Threshold): string {

@@ -11,7 +11,8 @@ export function listedTime(summary: SummaryWithoutPoints): ListedTime {
   const times = [...summary.thresholds, ...ofScenarios].flatMap((result) => {
     const threshold = thresholdOf(result)
     if (threshold?.metric !== 'response' || typeof threshold.stat !== 'number') return []
-    const isWhole = !ofScenarios.includes(result) && (threshold.step ?? threshold.status) === undefined
+    const isWhole =
+      !ofScenarios.includes(result) && (threshold.step ?? threshold.status ?? threshold.everyMs) === undefined
     const stored = STORED.find((one) => one === threshold.stat)
     if (stored === undefined && !isWhole) return []
     const ms = stored === undefined ? result.value : summary.responseTime[`p${stored}`]

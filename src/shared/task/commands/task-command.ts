@@ -11,7 +11,7 @@ import { withDefaultHeaders } from '../users/common-headers.ts'
 const SUPPORTED = {
   // The command reads `env` from its environment. `cookies` and `stepOrder` have no effect without steps.
   task: new Set(
-    'schema name request headers load transport checks thresholds abortOnFail tags vars env cookies stepOrder monitors tracing imported'.split(
+    'schema name request headers load transport checks thresholds abortOnFail tolerances tags vars env cookies stepOrder monitors tracing imported'.split(
       ' ',
     ),
   ),
@@ -74,6 +74,7 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
     ...checks.map((check) => ['--check', check] as const),
     ...thresholds.map((threshold) => ['--threshold', threshold] as const),
     ...(spec.abortOnFail === true ? [['--abort-on-fail'] as const] : []),
+    ...(spec.tolerances ?? []).map((tolerance) => ['--tolerance', tolerance] as const),
     ['--name', name],
   ]
   return shellCommand([['stampede', 'run', request.url], ...flags], shell)

@@ -8,7 +8,7 @@ import { hasCode } from '../code.ts'
 import { mapLimits } from '../steps/rate-limits.ts'
 import { metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
-import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../thresholds/threshold.ts'
+import { failsOnlyAtEnd, formatThreshold, withoutWindows, type Threshold } from '../thresholds/threshold.ts'
 import { holdsAccounts } from '../users/user-rows.ts'
 import { visitLength, ratePeriod } from '../workload/visit-length.ts'
 import { peakOf } from '../load/scaled-load.ts'
@@ -136,7 +136,7 @@ export function capacityThresholds(expressions: readonly string[], hasRate = tru
   const has = (name: 'errors' | 'goodput' | 'rate'): boolean =>
     thresholds.some(({ metric, step }) => metric === name && step === undefined)
   return [
-    ...thresholds.map(formatThreshold),
+    ...new Set(thresholds.map(formatThreshold)),
     // The share of goodput then limits the same failures. Otherwise good requests would hide the iterations that fail.
     ...(has('errors') || (has('goodput') && hasSingleRequests) ? [] : ['errors<1%']),
     ...(has('rate') || !hasRate ? [] : ['rate>=95%']),
@@ -166,7 +166,7 @@ function loadLimits(expressions: readonly string[], hasRate: boolean): Threshold
   return expressions.flatMap((expression): Threshold[] => {
     const parsed = parseThreshold(expression)
     if (!parsed.ok || /^"vus(_max)?"/.test(expression)) return []
-    const { threshold } = parsed
+    const threshold = withoutWindows(parsed.threshold)
     if (threshold.metric === 'rate') return hasRate ? [threshold] : []
     if (threshold.metric === 'monitor')
       return threshold.operator.startsWith('>') && threshold.unit.endsWith('/s') ? [] : [threshold]

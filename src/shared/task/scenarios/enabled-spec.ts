@@ -14,13 +14,18 @@ import type { Message } from '../../messages/message.ts'
 import { EACH_TRANSACTION } from '../thresholds/threshold.ts'
 import { flowCode } from '../code.ts'
 import { hasScenarios, namedScenarios, scenarioNamed } from '../parts.ts'
+import { withTolerancesOf } from './part-names.ts'
 
 /**
- * The task as it is executed: without its disabled scenarios, blocks and steps, and without their thresholds. A task
+ * The task as it is executed: without its disabled scenarios, blocks and steps, and without their thresholds and tolerances. A task
  * that has none is returned as it is.
  * @param paths is filled with the places where the remaining parts are written.
  */
 export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): TaskSpec {
+  return withTolerancesOf(spec, enabledParts(spec, paths))
+}
+
+function enabledParts(spec: TaskSpec, paths: WrittenPaths): TaskSpec {
   if (!hasScenarios(spec)) return enabledWorkload(spec, paths)
   const all = namedScenarios(spec)
   if (!all.some(([, scenario]) => scenario.disabled !== undefined || hasDisabledSteps(scenario))) return spec

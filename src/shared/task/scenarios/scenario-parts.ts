@@ -10,6 +10,7 @@ import { plannedStarts } from '../load/scenario-order.ts'
 import type { Workload } from '../workload.ts'
 import { workloadsIn } from './scenarios.ts'
 import { hasScenarios, scenarioNames } from '../parts.ts'
+import { thresholdOf } from '../thresholds/threshold-parser.ts'
 
 /**
  * While a task with scenarios runs, the master manages an ordinary task and run for each scenario. Their ids are the id
@@ -41,7 +42,7 @@ export function parentOfPart(id: string): { id: string; index: number } | null {
 /** The tasks that the nodes execute: the task itself, or one for each of its scenarios. */
 export function executedParts(task: Task): TaskPart[] {
   if (!hasScenarios(task.spec)) return [{ scenario: null, task }]
-  const scenarios = workloadsIn(task.spec)
+  const scenarios = workloadsIn(task.spec).map(({ name, spec }) => ({ name, spec: withWholeWindows(spec, task.spec) }))
   const specs = scenarios.map(({ spec }) => spec)
   const offsets = task.spec.script === undefined ? [] : userOffsets(specs)
   const shares = rpsOf(task.spec.script) === null ? null : userShares(specs)
@@ -64,6 +65,12 @@ export function executedParts(task: Task): TaskPart[] {
       ...wantedOf(task, name),
     },
   }))
+}
+
+/** The windows of the whole run are put together from the results of its scenarios. */
+export function withWholeWindows(spec: Workload, { thresholds }: TaskSpec): Workload {
+  const wholeWindows = thresholds.filter((expression) => thresholdOf({ expression })?.everyMs !== undefined)
+  return wholeWindows.length === 0 ? spec : { ...spec, wholeWindows }
 }
 
 /** Lets all scenarios with code read the same files, so that they share a process, and with it `pm.shared`. */

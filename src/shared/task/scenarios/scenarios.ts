@@ -20,7 +20,7 @@ const NAME_CHARACTERS = 200
  */
 export function workloadsIn(whole: TaskSpec): NamedWorkload[] {
   if (!hasScenarios(whole)) return [{ name: '', spec: onlyWorkload(whole) }]
-  const { scenarios = {}, data, ...task } = withoutMonitors(whole)
+  const { scenarios = {}, data, tolerances: _, ...task } = withoutMonitors(whole)
   const logsIn = (scenario: ScenarioSpec): boolean => providesAuth(scenario, task)
   // Like the steps before a login, scenarios without one do not send its token.
   const withoutLogin = Object.values(scenarios).some(logsIn) ? withOwnAuth(task, 'none') : task

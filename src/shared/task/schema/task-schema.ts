@@ -91,6 +91,9 @@ import { pathInSingleRequest, withNeededSteps } from '../request/run-server.ts'
 import { typedLiteralProblems } from './rules/typed-literals.ts'
 import type { Workload } from '../workload.ts'
 import { hasScenarios } from '../parts.ts'
+import { toleranceList } from './parts/expressions-schema.ts'
+import { partNames } from '../scenarios/part-names.ts'
+import { toleranceProblems } from '../thresholds/tolerance.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -109,6 +112,7 @@ export const taskSchema = z
       description: 'Name of the task. Default: its target.',
     }).optional(),
     ...workloadShape,
+    tolerances: toleranceList,
     scenarios: scenarioRecord.optional(),
     script: scriptField.optional(),
     env: namedValues('env').optional(),
@@ -257,6 +261,7 @@ function inconsistencies(
     ...awaitedProblems(spec),
     ...limitProblems(spec),
     ...metricProblems(spec),
+    ...toleranceProblems(spec.tolerances ?? [], spec.script === undefined ? partNames(spec) : null),
     ...monitorProblems(spec.monitors ?? [], spec),
     ...(hasScenarios(spec) ? [...thresholdProblems(spec), ...uniqueDataProblems(withCommonHeaders(spec))] : []),
   ]
@@ -387,6 +392,7 @@ function canonicalWorkload(task: Parsed): TaskSpec {
     checks: task.checks ?? [],
     thresholds: task.thresholds ?? [],
     ...(task.abortOnFail === true ? { abortOnFail: true } : {}),
+    ...(task.tolerances?.length ? { tolerances: task.tolerances } : {}),
     transport: {
       ...defaults.transport,
       ...defined<Partial<TaskSpec['transport']>>(withSeparateKey(task.transport ?? {})),

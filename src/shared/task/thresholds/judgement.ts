@@ -12,6 +12,17 @@ export interface Part {
   transaction?: string
 }
 
+/** A period of the run, in ms since its start. */
+export interface Window {
+  fromMs: number
+  toMs: number
+}
+
+/** What a threshold measures, in one window. */
+export interface WindowFigure extends Window {
+  value: number
+}
+
 export interface Judgement {
   /** Measured value in `unit`, or null. */
   value: number | null
@@ -20,4 +31,6 @@ export interface Judgement {
   ok: boolean
   /** For a threshold on each transaction: the one with the worst value. */
   worst?: Part
+  /** For a threshold on every window: the one with the worst value. */
+  window?: Window
 }

@@ -4,6 +4,7 @@ import { parseK6Threshold } from './k6-threshold.ts'
 import { parseDecimal, parseTime } from '../../quantity.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import {
+  EACH_TRANSACTION,
   formatStepName,
   limitToStatus,
   limitToStep,
@@ -15,6 +16,8 @@ import {
 } from './threshold.ts'
 import { metricNamed, METRICS, type Metric, type MetricOfKind } from './metric-table.ts'
 import { parseSeriesThreshold } from './series-threshold.ts'
+import { parseDuration } from '../../duration.ts'
+import { isOfK6 } from './k6-metrics.ts'
 
 /**
  * Parses thresholds, also those of k6 (`k6-threshold.ts`). For response times, the name of the k6 metric may be left
@@ -31,7 +34,7 @@ const K6_STAT = /^(p\(.*\)|avg|med|min|max)$/i
 const PLAIN_NUMBER = /^\d{1,9}(?:\.\d{1,9})?$/
 const PER_TIME = /\s*(?:req|iter)?\s?\/\s?(s|sec|m|min|h|hour)$/i
 /** `login: …`, `"Log in": …` or `'Log in': …` */
-const NAMED =
+export const NAMED: RegExp =
   /^(?:"((?:group_duration\{group:::[^"]{1,100})?[^"]{1,100})"|'([^']{1,100})'|([^\s:"'<>={}][^:"'<>={}]{0,99}))\s*:([^]*)$/
 /** `p95(login) < 300ms`: the name follows the metric. A number in the parentheses is a percentile: `p(95) < 300`. */
 const NAMED_AFTER =
@@ -39,11 +42,34 @@ const NAMED_AFTER =
 /** `{status:200}` in front of the comparison. */
 const STATUS = /\{\s*status\s*:([^{}]{0,40})\}(?=\s*[<>][^"']*$)/i
 const CONDITION = /^([a-z_][\w.]{0,60}(?:\([\d.]{1,8}\))?)\s*(<=|>=|<|>)\s*([^<>=]{1,40})$/i
+const IN_EVERY = /\sin every\b([^<>:"']{0,40})$/i
 const SIGNED = /^([\w.()]{1,20})\s*([<>]=?|!=)\s*(-?)([\d.][^<>=]{0,39})$/
 
 /** `problem.path` is empty; the caller fills in the path of the expression. */
 export function parseThreshold(text: string): ParsedThreshold {
-  return parseSeriesThreshold(text) ?? parseK6Threshold(text) ?? parseOwn(text)
+  const window = IN_EVERY.exec(text)
+  const condition = text.slice(0, window?.index).trimEnd()
+  const parsed = parseSeriesThreshold(condition) ?? parseK6Threshold(condition) ?? parseOwn(condition)
+  return window === null || !parsed.ok ? parsed : inEveryWindow(parsed.threshold, window[1]!.trim(), condition)
+}
+
+function canHaveWindows({ metric, status, step = '' }: Threshold): boolean {
+  const isOfPart = step !== EACH_TRANSACTION && !isOfK6(step)
+  return (metric === 'response' || metric === 'errors') && status === undefined && isOfPart
+}
+
+function inEveryWindow(threshold: Threshold, length: string, condition: string): ParsedThreshold {
+  // The metrics of k6 that are parsed as ours would count something else, see `k6-names.ts`.
+  if (
+    !canHaveWindows(threshold) ||
+    threshold.operator === '!=' ||
+    /^\s*(?:http_req_failed|group_duration)\b/.test(condition)
+  )
+    return refuseThreshold(msg('threshold.noWindows', { threshold: show(condition) }), msg('threshold.windowExample'))
+  const everyMs = parseDuration(length) ?? 0
+  if (everyMs === 0 || everyMs % (everyMs <= 120_000 ? 1000 : 60_000) !== 0)
+    return refuseThreshold(msg('threshold.windowInvalid', { value: show(length) }), msg('threshold.windowLengths'))
+  return accept({ ...threshold, everyMs })
 }
 
 function parseOwn(text: string): ParsedThreshold {

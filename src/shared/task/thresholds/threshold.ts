@@ -3,7 +3,7 @@ import { msg } from '../../messages/en/expressions.ts'
 import { msg as metricMsg } from '../../messages/en/own-metrics.ts'
 import type { Text } from '../../messages/message.ts'
 import { exact, formatTime } from '../../quantity.ts'
-import type { CountUnit, Judgement, Part } from './judgement.ts'
+import type { CountUnit, Judgement, Part, WindowFigure } from './judgement.ts'
 import { isK6Metric, ITERATION_DURATION } from './k6-metrics.ts'
 import {
   hasScope,
@@ -17,6 +17,7 @@ import { formatStatusFilter, parseStatusFilter } from './status-filter.ts'
 import { show } from '../../suggest.ts'
 import type { StreamCount, StreamDistribution, StreamTime } from './stream-threshold.ts'
 import { SIGNALS } from '../signals.ts'
+import { formatDuration } from '../../duration.ts'
 
 /** The units of rates, with their lengths in seconds. */
 const PERIODS = { '/s': 1, '/m': 60, '/h': 3600 } as const
@@ -37,6 +38,7 @@ export const EACH_TRANSACTION = 'each transaction'
  *     login: p95<300ms · "Log in": errors<1% · p95(login)<300ms
  *     goodput>95% · goodput>=20/s · succeeded>1000 · order: succeeded>=600/h · each transaction: p95<1s
  *     p95{status:200}<300ms · requests{status:5xx}<10 · login: requests{status:429}<1%
+ *     p95<300ms in every 1m · login: errors<1% in every 5m
  *     monitor.host.cpu.mean<80% · db: monitor.pool.waiting.max{subject:shop}<5
  *
  * After the name of a metric that a script has created, the limits are those of k6:
@@ -48,6 +50,8 @@ export type Threshold = {
   /** Name of a step, transaction or scenario, or of a metric of a script. */ step?: string
   /** Only responses with this status (`200`) or class of statuses (`2xx`) count. */
   status?: string
+  /** It must hold in every window of this length, instead of over the whole run. */
+  everyMs?: number
 } & (
   | { metric: MetricOfKind<'time'>; stat: Stat; operator: Bound; limit: number }
   | { metric: MetricOfKind<'share'>; operator: Bound; limit: number }
@@ -110,6 +114,8 @@ export interface ThresholdFigures extends StepFigures {
   ofMetric(name: string): MetricFigures | null
   /** The worst value among the monitored series of a threshold, in the unit of its limit. */
   ofSeries?(threshold: SeriesThreshold): number | null
+  /** For a threshold with `everyMs`. Null until a window with a value is complete. */
+  worstWindow?(threshold: Threshold): WindowFigure | null
 }
 
 export interface PartFigures {
@@ -166,7 +172,11 @@ export interface StepFigures {
 
 /** Writes a threshold in its canonical form, e.g. `service.p99<200ms`. */
 export function formatThreshold(threshold: Threshold): string {
-  return `${formatMetric(threshold)}${threshold.operator}${formatLimit(threshold)}`
+  return `${formatMetric(threshold)}${threshold.operator}${formatLimit(threshold)}${formatWindow(threshold)}`
+}
+
+function formatWindow({ everyMs }: Threshold): string {
+  return everyMs === undefined ? '' : ` in every ${formatDuration(everyMs)}`
 }
 
 /** Writes a threshold on a statistic in the notation of k6, whose limits have no unit: `basket_size: p(95)<300`. */
@@ -279,6 +289,11 @@ export function limitToStatus(
     : refuseThreshold(msg('threshold.notByStatus', { metric }), example)
 }
 
+/** A search judges each level as one window. */
+export function withoutWindows({ everyMs: _, ...threshold }: Threshold): Threshold {
+  return threshold
+}
+
 /** Parses `p99.9`, `p(95)`, `median`, `avg` and so on; null for an unknown statistic. */
 export function parseStat(text: string): Stat | null {
   const word = text.toLowerCase()
@@ -295,6 +310,11 @@ export function refuseThreshold(message: Text, hint: Text): ParsedThreshold {
 }
 
 export function judge(threshold: Threshold, figures: ThresholdFigures): Judgement {
+  if (threshold.everyMs !== undefined) {
+    const worst = figures.worstWindow?.(threshold)
+    const judged = judgement(threshold, worst?.value ?? null, unitOf(threshold))
+    return worst ? { ...judged, window: { fromMs: worst.fromMs, toMs: worst.toMs } } : judged
+  }
   if (threshold.step === EACH_TRANSACTION && figures.ofStep(EACH_TRANSACTION) === null) {
     const worst = judgeParts(threshold, figures).find(({ part }) => part.transaction !== undefined)
     if (worst !== undefined) return { ...judgement(threshold, worst.value, unitOf(threshold)), worst: worst.part }
@@ -368,7 +388,7 @@ export function failsOnlyAtEnd(threshold: Threshold): boolean {
  * pass, and other values count as 0. So `login_errors: count<5` passes if there was no error.
  */
 export function holdsUnmeasured(threshold: Threshold, figures: ThresholdFigures): boolean {
-  if (threshold.metric === 'stream' || threshold.metric === 'monitor') return false
+  if (threshold.metric === 'stream' || threshold.metric === 'monitor' || threshold.everyMs !== undefined) return false
   // k6 has no goodput, and a script that sends nothing has none.
   if (threshold.metric === 'goodput' && threshold.operator.startsWith('>')) return false
   // The metric was recorded, but its type does not have the figure that the threshold asks for.

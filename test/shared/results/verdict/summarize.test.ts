@@ -183,7 +183,7 @@ describe('summarize', () => {
     const one = summaryOf({ thresholds: ['p99<4ms', 'errors<1%'], each: good })
     expect([one.verdict, one.reason]).toEqual(['failed', 'p99 was 4.21 ms, the threshold is p99<4ms.'])
     const two = summaryOf({ thresholds: ['p99<4ms', 'p50<4ms'], each: good })
-    expect(two.reason).toBe('p99 was 4.21 ms, the threshold is p99<4ms; 1 more failed.')
+    expect(two.reason).toBe('p99 was 4.21 ms, the threshold is p99<4ms; also failed: p50<4ms.')
     const share = summaryOf({
       thresholds: ['errors<1%'],
       each: () => ({ ...good(), errors: [{ kind: 'check', status: 503, message: '503', count: 10 }] }),

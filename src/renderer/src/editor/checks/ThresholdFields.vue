@@ -6,7 +6,7 @@ import SwitchField from '../../components/SwitchField.vue'
 import FieldGrid from '../fields/FieldGrid.vue'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
-import { EACH, FIGURES, isOfValue, setMetric, takesStatus, type Scope } from './threshold-choices.ts'
+import { EACH, FIGURES, isOfValue, setMetric, takesStatus, takesWindow, type Scope } from './threshold-choices.ts'
 import { metricParts, type ThresholdRow } from './threshold-form.ts'
 
 /** What one threshold measures. `scopes` is null for a script, whose names are only known while it runs. */
@@ -53,6 +53,10 @@ const operators = computed(() =>
 const status = computed({
   get: () => props.row.status ?? '',
   set: (text) => (text.trim() === '' ? delete props.row.status : (props.row.status = text)),
+})
+const every = computed({
+  get: () => props.row.every ?? '',
+  set: (text) => (text.trim() === '' ? delete props.row.every : (props.row.every = text)),
 })
 
 function scopeLabel(one: Scope): string {
@@ -109,6 +113,14 @@ function scopeNamed(wanted: string): Scope {
       :label="t('threshold.status')"
       :placeholder="t('threshold.anyStatus')"
       :title="t('metric.statusHint')"
+    />
+    <TextField
+      v-if="takesWindow(scope, parts.figure)"
+      v-model="every"
+      bare
+      :path="path"
+      :label="t('threshold.window')"
+      :placeholder="t('threshold.noWindow')"
     />
   </FieldGrid>
 </template>

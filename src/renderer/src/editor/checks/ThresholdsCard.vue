@@ -42,10 +42,11 @@ const rows = computed(() =>
     const status = row.status === undefined ? '' : ` (HTTP ${row.status})`
     const scope = props.scopes?.find(({ name }) => name === metricParts(row.metric).name)
     const metric = isOfValue(scope) ? row.metric : metricLabel(row.metric, t)
+    const unit = `${scope?.kind === 'trend' ? '' : thresholdUnit(row)}${row.metric === 'rate' ? ` ${t('metric.ofTarget')}` : ''}`
     return {
       path,
       label: t(`bound.${row.operator}`, { metric: row.monitored ? seriesLabel(row.monitored) : metric + status }),
-      unit: `${scope?.kind === 'trend' ? '' : thresholdUnit(row)}${row.metric === 'rate' ? ` ${t('metric.ofTarget')}` : ''}`,
+      unit: row.every === undefined ? unit : t('threshold.inEvery', { label: unit, length: row.every }),
       warning: messageText(warningAt(path)),
       problem: problem === undefined ? '' : messageText(problem),
     }

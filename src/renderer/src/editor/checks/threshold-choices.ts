@@ -74,6 +74,12 @@ export function takesStatus({ kind }: Scope, figure: string): boolean {
   return ['all', 'step', 'scenario', 'named'].includes(kind) && hasScope(metricNamed(figure), 'status')
 }
 
+export function takesWindow(scope: Scope, figure: string): boolean {
+  return (
+    ['all', 'step', 'transaction', 'scenario', 'named'].includes(scope.kind) && ['response', 'errors'].includes(figure)
+  )
+}
+
 /** Changes what a threshold measures. Its limit stays, unless the figure changes. */
 export function setMetric(row: ThresholdRow, scope: Scope, change: Partial<Omit<MetricParts, 'name'>> = {}): void {
   const former = metricParts(row.metric)
@@ -85,4 +91,5 @@ export function setMetric(row: ThresholdRow, scope: Scope, change: Partial<Omit<
   const metric = scope.name === '' ? measured : `${formatStepName(scope.name)}: ${measured}`
   Object.assign(row, figure === former.figure ? { metric } : newThreshold(metric))
   if (!takesStatus(scope, figure)) delete row.status
+  if (!takesWindow(scope, figure)) delete row.every
 }

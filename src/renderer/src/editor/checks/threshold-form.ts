@@ -10,6 +10,7 @@ import {
 } from '../../../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { impliedUnit, seriesMetric, seriesParts, type SeriesParts } from './series-row.ts'
+import { formatDuration } from '../../../../shared/duration.ts'
 
 /** A threshold as metric, comparison and value. The metric of a step begins with its name: `login: p95`. */
 export interface ThresholdRow {
@@ -18,6 +19,8 @@ export interface ThresholdRow {
   value: string
   /** Set for a threshold by status: `200` or `2xx`. */
   status?: string
+  /** Set for a threshold on every window: its length, such as `1m`. */
+  every?: string
   /** Set for a threshold on a monitored series. Then the metric is `monitor`. */
   monitored?: SeriesParts
 }
@@ -90,7 +93,8 @@ export function thresholdUnit({ metric, value, monitored }: ThresholdRow): strin
 
 export function thresholdText(row: ThresholdRow): string {
   const metric = row.monitored === undefined ? row.metric : seriesMetric(row.monitored)
-  return `${metric}${formatStatusFilter(row.status?.trim())}${row.operator}${row.value.trim()}${thresholdUnit(row)}`
+  const window = row.every === undefined ? '' : ` in every ${row.every.trim()}`
+  return `${metric}${formatStatusFilter(row.status?.trim())}${row.operator}${row.value.trim()}${thresholdUnit(row)}${window}`
 }
 
 /** The limits of the `trends` are plain numbers, although their canonical form has a unit of time. */
@@ -115,6 +119,7 @@ export function thresholdRow(expression: string): ThresholdRow {
     operator: threshold.operator,
     value: valueOf(threshold),
     ...(status === undefined ? {} : { status }),
+    ...(threshold.everyMs !== undefined && { every: formatDuration(threshold.everyMs) }),
   }
 }
 

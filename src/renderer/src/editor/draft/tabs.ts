@@ -8,7 +8,7 @@ import { protocolOfForm } from '../request/request-protocol.ts'
 /** The pages of the editor, each with the task fields that it shows. */
 const PAGES = {
   request: ['request', 'steps', 'checks', 'headers', 'stepOrder', 'flow'],
-  load: ['load', 'thresholds', 'abortOnFail', 'cookies', 'pacing', 'relogin', 'rateLimits'],
+  load: ['load', 'thresholds', 'abortOnFail', 'tolerances', 'cookies', 'pacing', 'relogin', 'rateLimits'],
   data: ['data'],
   variables: ['vars', 'env', 'draw', 'tags'],
   sharedCode: ['code'],

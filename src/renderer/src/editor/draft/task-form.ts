@@ -37,6 +37,7 @@ import { reloginForm, reloginInput } from '../steps/relogin-form.ts'
 import { requestsOf } from '../steps/requests-of.ts'
 import { protocolOfForm } from '../request/request-protocol.ts'
 import type { JudgedForm } from '../removals/criteria.ts'
+import { toleranceRows, tolerancesInput, type ToleranceRow } from '../checks/tolerance-form.ts'
 
 /**
  * The task as the editor holds it: all fields as typed, so that incomplete input is neither lost nor changed. Only
@@ -53,6 +54,7 @@ export interface TaskForm extends JudgedForm {
   draw: DrawRow[]
   data: DataRow[]
   rateLimits: LimitRow[]
+  tolerances: ToleranceRow[]
   monitors: MonitorForm[]
   tracing: TracingForm
   /** No form shows it. It is edited as YAML. */
@@ -80,6 +82,7 @@ export function taskForm(spec: TaskSpec): TaskForm {
     draw: drawRows(spec.draw),
     data: dataRows(spec.data),
     rateLimits: limitRows(spec.rateLimits),
+    tolerances: toleranceRows(spec.tolerances),
     monitors: (spec.monitors ?? []).map(monitorForm),
     tracing: tracingForm(spec.tracing),
     imported: spec.imported ?? null,
@@ -232,6 +235,7 @@ function sharedInput(form: TaskForm, protocol: Protocol): Record<string, unknown
     ...filled({ name: form.name }),
     thresholds: form.thresholds.map(thresholdText),
     ...(form.abortOnFail ? { abortOnFail: true } : {}),
+    ...tolerancesInput(form.tolerances),
     ...named('tags', form.tags),
     ...named('vars', form.vars),
     ...named('env', form.env),

@@ -10,11 +10,13 @@ import type { ScenarioForm } from '../scenarios/scenario-form.ts'
 import type { FlowNode } from '../steps/flow-form.ts'
 import type { ValuesForm } from '../tree/carried-parts.ts'
 import { prefixOf, treeRows } from '../tree/tree-rows.ts'
+import type { ToleranceRow } from '../checks/tolerance-form.ts'
 
 /** The parts of the form that have names, or use them. */
 export interface NamedForm extends JudgedForm, ValuesForm {
   tags: Pair[]
   rateLimits: LimitRow[]
+  tolerances: ToleranceRow[]
   imported: ImportRecord | null | undefined
 }
 

@@ -22,6 +22,7 @@ import {
   type Workload,
 } from './named-values.ts'
 import { usesIn } from './value-uses.ts'
+import { renameInTolerances } from '../checks/tolerance-form.ts'
 
 /**
  * Renames a row of the form together with its uses, key by key. On its way a name can be empty, taken, or one that other
@@ -137,6 +138,7 @@ function scenarioNaming(form: NamedForm, row: Renamed): Naming {
     isInUse: (name) => isJudged(form, name),
     move(from, to) {
       renameInThresholds(form.thresholds, from, to)
+      renameInTolerances(form.tolerances, from, to)
       replaceAwaited(form, from, [to])
     },
   }
@@ -175,6 +177,9 @@ function partNaming(form: NamedForm, workload: Workload, row: Renamed): Naming {
     isInUse: (name) => isJudged(workload, name),
     move(from, to) {
       renameInThresholds(thresholds, from, to)
+      // A tolerance applies to the steps of that name in all scenarios.
+      if (!workloadsOf(form).some((other) => other !== workload && other.steps.some(({ name }) => name === from)))
+        renameInTolerances(form.tolerances, from, to)
       if (step?.postman !== undefined) keepNameForCode(step, from, codeFor(form, workload), steps)
       // The code of the task also serves the other scenarios, so it stays.
       else if (step !== undefined)

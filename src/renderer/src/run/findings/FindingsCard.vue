@@ -54,7 +54,7 @@ const hasFindings = computed(() => findings.value.length > 0 || limit.value !== 
       </ul>
     </section>
     <section v-if="change" :aria-label="t('result.since')" data-testid="baseline-change">
-      <h2>{{ t('result.since') }}</h2>
+      <h2>{{ change.title }}</h2>
       <div class="line">
         <p class="changes">
           <b v-for="{ key, tone, text } in change.changes" :key="key" :class="tone">{{ text }}</b>

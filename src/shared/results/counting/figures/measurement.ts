@@ -11,6 +11,7 @@ import type { HoldingLimits } from '../totals/reached-limits.ts'
 import type { RecentFailures } from './recent-failures.ts'
 import type { TallyTotal } from '../totals/tally-total.ts'
 import type { TimedCheck } from './without-delay.ts'
+import type { WindowSlices } from '../totals/window-slices.ts'
 
 /** The counts and histograms of one workload, or of several together. They must not be changed. */
 export interface Sums {
@@ -28,6 +29,7 @@ export interface Measurement {
   readonly sums: Sums
   /** Its load, its progress and the counts that its rates need. It is the same object until anything changes. */
   readonly basis: RateBasis
+  readonly slices: WindowSlices
   readonly isScript: boolean
   /** Whether every iteration is a single request. */
   readonly isSingleRequest: boolean

@@ -3,7 +3,7 @@ import { roundedRate, type RatePeriod } from '../../../format.ts'
 import { sum } from '../../../sum.ts'
 import type { LoadPlan } from '../../../task/load/load.ts'
 import type { RateBasis } from '../../../task/load/run-rates.ts'
-import type { GoodRequests, ThresholdFigures } from '../../../task/thresholds/threshold.ts'
+import type { GoodRequests, Threshold, ThresholdFigures } from '../../../task/thresholds/threshold.ts'
 import { countersOfCode } from '../../../task/thresholds/own-metrics.ts'
 import { failureRate } from '../../failed-requests.ts'
 import { mergeHealth, type HealthRange } from '../../health-ranges.ts'
@@ -50,8 +50,10 @@ import type { TimeName } from '../totals/tally-total.ts'
 import { stoppingThreshold } from './threshold-stop.ts'
 import { endedRequestsIn, figuresOf, ThresholdWatch } from './threshold-watch.ts'
 import { hasFailedUnsent, hasSentNothing } from './unsent-run.ts'
-import { delayOfPercentiles, withoutDelay, type PercentileDelays } from './without-delay.ts'
+import { delayOfPercentiles, windowWithoutDelay, withoutDelay, type PercentileDelays } from './without-delay.ts'
 import type { ExpandedTask } from '../../../task/scenarios/scenarios.ts'
+import { ThresholdWindows, type SavedWindows } from './threshold-windows.ts'
+import type { MeasuredWindow } from '../totals/window-slices.ts'
 
 /** What has been collected about a run: by `RunAggregate` from samples, or by `ScenarioResults` from its scenarios. */
 export interface MeasuredRun {
@@ -73,6 +75,13 @@ export interface MeasuredRun {
   readonly heldInWarmup?: HeldInWarmup
 }
 
+/** What cannot be derived from the measurements again. */
+export interface SavedFigures {
+  /** Since when each threshold has been failing. */
+  failingSinceMs: (number | null)[]
+  windows?: SavedWindows
+}
+
 /** What is derived from one state of the measurements, and needed several times. */
 interface Derived {
   bases: readonly RateBasis[]
@@ -81,6 +90,7 @@ interface Derived {
   errors?: ErrorGroup[]
   row?: StepResult
   values?: ThresholdFigures
+  windows?: Map<Threshold, MeasuredWindow | null>
   valuesWithoutDelay?: ThresholdFigures
 }
 
@@ -94,12 +104,17 @@ export class RunFigures {
   readonly #run: MeasuredRun
   readonly #shown: ShownRates
   readonly #watch: ThresholdWatch
+  readonly #windows: ThresholdWindows
   /** The counters that code names, all at 0. Each stands in until its counter has a value. */
   readonly #zeros = new MetricTotals()
   #last: Derived | null = null
 
-  /** @param failingSinceMs as returned by {@link save}. */
-  constructor(spec: ExpandedTask, run: MeasuredRun, failingSinceMs: readonly (number | null)[] = []) {
+  constructor(
+    spec: ExpandedTask,
+    run: MeasuredRun,
+    { failingSinceMs, windows }: SavedFigures = { failingSinceMs: [] },
+  ) {
+    this.#windows = new ThresholdWindows(spec.thresholds, run, windows)
     this.#spec = spec
     this.#run = run
     for (const name of spec.workloads.flatMap((one) => countersOfCode(one.spec)))
@@ -118,9 +133,8 @@ export class RunFigures {
     return point.warmup || this.#spec.thresholds.length === 0 ? [] : this.#watch.judge(this.#values, point.atMs)
   }
 
-  /** Since when each threshold has been failing. */
-  save(): (number | null)[] {
-    return this.#watch.save()
+  save(): SavedFigures {
+    return { failingSinceMs: this.#watch.save(), ...this.#windows.save() }
   }
 
   // ── Course ──
@@ -400,13 +414,21 @@ export class RunFigures {
       const zero = this.#zeros.get(name)
       return figures.ofMetric(name) ?? (zero && metricFigures(zero, times.seconds))
     }
-    return this.gauges.addTo({ ...figures, ofMetric })
+    return this.gauges.addTo({ ...figures, ofMetric, worstWindow: (threshold) => this.#worstWindow(threshold) })
+  }
+
+  #worstWindow(threshold: Threshold): MeasuredWindow | null {
+    return (this.#derived.windows ??= new Map()).getOrInsertComputed(threshold, () => this.#windows.worst(threshold))
   }
 
   get #valuesWithoutDelay(): ThresholdFigures {
     const { total, delay, timedChecks, parts, maxRequests } = this.sums
+    const worstWindow: ThresholdFigures['worstWindow'] = (threshold) => {
+      const [window, part] = [this.#worstWindow(threshold), parts.find(({ name }) => name === threshold.step)]
+      return window && windowWithoutDelay(threshold, window, delay, part?.maxRequests ?? 1)
+    }
     return (this.#derived.valuesWithoutDelay ??= this.#withScenarios(
-      withoutDelay(this.#values, total, delay, timedChecks, parts, maxRequests),
+      { ...withoutDelay(this.#values, total, delay, timedChecks, parts, maxRequests), worstWindow },
       (scenario) => scenario.#valuesWithoutDelay,
     ))
   }

@@ -31,7 +31,7 @@ export class SlowParts {
 
   /** @param without the same figures without the delay of the generators, for which no part is blamed. */
   of(threshold: Threshold, figures: ThresholdFigures, without: ThresholdFigures): Pick<ThresholdResult, 'missedBy'> {
-    if (threshold.step !== undefined || !isTimeLimit(threshold)) return {}
+    if ((threshold.step ?? threshold.everyMs) !== undefined || !isTimeLimit(threshold)) return {}
     const parts = figures.parts().filter((one) => threshold.metric !== 'response' || !one.figures.includesPauses)
     const slow = judgeParts(threshold, { ...figures, parts: () => parts }).filter(
       ({ ok, part }) => !ok && !this.#hasOwnLimit(part),

@@ -40,6 +40,7 @@ function mayStop(expression: string, value: number, run: JudgedRun): boolean {
   const parsed = parseThreshold(expression)
   if (!parsed.ok) return true
   const { metric, operator, limit } = parsed.threshold
+  if (parsed.threshold.everyMs !== undefined) return true
   if (metric === 'rate') return run.atMs - run.load.warmupMs >= RATE_SETTLES_MS
   const row = metricOfThreshold(parsed.threshold)
   if (row?.kind !== 'share' || row.about !== 'failures') return true

@@ -1,4 +1,4 @@
-import { latency, percent, plainNumber, roundedRate } from '../../../format.ts'
+import { elapsed, latency, percent, plainNumber, roundedRate } from '../../../format.ts'
 import { msg } from '../../../messages/en/results.ts'
 import { msg as metricMsg } from '../../../messages/en/threshold-metrics.ts'
 import type { Text } from '../../../messages/message.ts'
@@ -12,7 +12,7 @@ import { failedShare } from '../../failed-requests.ts'
 import type { RunTotals } from '../../run.ts'
 
 /** Parameters for messages about a threshold: the name of its metric, the measured value and the whole expression. */
-export function shownThreshold({ scenario, expression, value, unit, worst, failedRequests }: JudgedThreshold): {
+export function shownThreshold({ scenario, expression, value, unit, worst, window, failedRequests }: JudgedThreshold): {
   name: Text
   value: Text
   expression: string
@@ -26,7 +26,9 @@ export function shownThreshold({ scenario, expression, value, unit, worst, faile
       : `${of}${expression}`,
     value:
       failedRequests === undefined
-        ? shown
+        ? window === undefined
+          ? shown
+          : msg('figure.inWindow', { value: shown, from: elapsed(window.fromMs), to: elapsed(window.toMs) })
         : msg('figure.bothErrors', { iterations: shown, requests: percent(failedRequests / 100) }),
     expression: `${of}${expression}`,
   }

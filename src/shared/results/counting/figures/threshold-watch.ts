@@ -85,7 +85,7 @@ export class ThresholdWatch {
    */
   results(figures: ThresholdFigures, without: ThresholdFigures, ended: boolean): ThresholdResult[] {
     return this.#watched.map(({ threshold, expression, failingSinceMs }) => {
-      const { value, unit, ok, worst } = judge(threshold, figures)
+      const { value, unit, ok, worst, window } = judge(threshold, figures)
       const other = judge(threshold, threshold.metric === 'monitor' ? figures : without)
       const isPending = !ok && !ended && failsOnlyAtEnd(threshold)
       const holds =
@@ -99,6 +99,7 @@ export class ThresholdWatch {
         ...failedRequestsBeside(threshold, figures),
         ...(threshold.step === FAILED_REQUESTS && figures.hasUnsentSteps && { includes: 'unsent' as const }),
         ...(worst && { worst }),
+        ...(window && { window }),
         ...(ok && this.#slowParts.of(threshold, figures, without)),
         ...(isPending ? { pending: true as const } : {}),
         ...(other.ok === ok || isPending ? {} : { withoutDelay: roundedFigure(other.value, unit) }),
@@ -123,10 +124,11 @@ export function withUnit(threshold: Threshold, expression: string, unit: Thresho
 
 /** `errors` counts iterations. Readers often expect requests, so both are shown. */
 function failedRequestsBeside(
-  { metric, step }: Threshold,
+  { metric, step, everyMs }: Threshold,
   figures: ThresholdFigures,
 ): Pick<ThresholdResult, 'failedRequests'> {
-  const measured = metric !== 'errors' ? null : step === undefined ? figures : figures.ofStep(step)
+  const measured =
+    metric !== 'errors' || everyMs !== undefined ? null : step === undefined ? figures : figures.ofStep(step)
   if (measured?.requestErrorRate == null || (measured.errorRate ?? 0) === 0) return {}
   return { failedRequests: roundedFigure(measured.requestErrorRate * 100, '%')! }
 }

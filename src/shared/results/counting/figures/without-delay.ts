@@ -7,12 +7,13 @@ import type {
   MetricFigures,
   Stat,
   StepFigures,
+  Threshold,
   ThresholdFigures,
 } from '../../../task/thresholds/threshold.ts'
 import { countsOfChecks } from '../totals/check-share.ts'
 import { statMs } from '../totals/time-figures.ts'
 import type { GeneratorDelay } from '../totals/generator-delay.ts'
-import type { Histogram } from '../../histogram.ts'
+import { Histogram } from '../../histogram.ts'
 import { goodOfStep } from './goodput.ts'
 import { ITERATION_DURATION } from './iterations.ts'
 import { NO_STEP, figuresOfParts, type MeasuredPart } from '../totals/measured-parts.ts'
@@ -23,6 +24,7 @@ import type { TallyTotal } from '../totals/tally-total.ts'
 import type { ValueHistogram } from '../../value-histogram.ts'
 import { streamFigures, type StreamTotal } from '../totals/stream-total.ts'
 import type { Workload } from '../../../task/workload.ts'
+import type { MeasuredWindow } from '../totals/window-slices.ts'
 
 /**
  * A check on a time or a speed. `place` is its index among the checks of the task. `ms` is its limit; null unless it
@@ -117,6 +119,23 @@ export function withoutDelay(
       }
     }),
   }
+}
+
+/**
+ * The best result that a window could have had. It is unknown when the delays of the run occurred, so all may have been in it.
+ * @param maxRequests how many requests one of its times can contain.
+ */
+export function windowWithoutDelay(
+  threshold: Threshold,
+  window: MeasuredWindow,
+  { delays, failures }: GeneratorDelay,
+  maxRequests: number,
+): MeasuredWindow {
+  const value =
+    'stat' in threshold
+      ? lowestMs(Histogram.decode(Uint8Array.fromBase64(window.times)), threshold.stat, delays, 0, maxRequests)
+      : withFewerFailures(window.value, window.failed, failures)
+  return { ...window, value: value! }
 }
 
 function withFewerFailures(errorRate: number | null, failed: number, fewer: number): number | null {

@@ -6,8 +6,9 @@ import { isK6Metric } from '../../thresholds/k6-metrics.ts'
 import { formatStepName, formatThreshold } from '../../thresholds/threshold.ts'
 import { parseThreshold } from '../../thresholds/threshold-parser.ts'
 import type { Refuse } from './task-fields.ts'
+import { DEFAULT_TOLERANCE, formatTolerance, parseTolerance } from '../../thresholds/tolerance.ts'
 
-/** Reads the lists of expressions in a task: checks and thresholds. */
+/** Reads the lists of expressions in a task: checks, thresholds and tolerances. */
 
 const MAX_CHECKS = 100
 const MAX_THRESHOLDS = 1000
@@ -46,7 +47,23 @@ export const thresholdList = expressions(
     additionalProperties: { type: 'string' },
   },
   'What the whole run, or a step, transaction or scenario, must be like to pass; exit code 99 otherwise.',
-  ['p99<200ms', 'errors<1%', 'rate>=95%', 'checks>99%', 'service.p99<100ms', 'requests>1000', 'login: p95<300ms'],
+  [
+    'p99<200ms',
+    'errors<1%',
+    'rate>=95%',
+    'checks>99%',
+    'service.p99<100ms',
+    'requests>1000',
+    'login: p95<300ms',
+    'p95<300ms in every 1m',
+  ],
+)
+export const toleranceList = expressions(
+  readTolerance,
+  MAX_THRESHOLDS,
+  { type: ['string', 'object'], minProperties: 1, maxProperties: 1, additionalProperties: { type: 'string' } },
+  `How much slower than its baseline the run, or a step, transaction or scenario, may be. Default: ${formatTolerance(DEFAULT_TOLERANCE)}.`,
+  ['20% and 50ms', '10%', 'login: 50% and 200ms'],
 )
 
 function expressions(
@@ -74,6 +91,11 @@ function readThreshold(value: unknown, refuse: Refuse): string | undefined {
   if (text === null) return refuse(msg('threshold.notText'), msg('threshold.quotedExample'))
   const parsed = parseThreshold(text)
   return parsed.ok ? formatThreshold(parsed.threshold) : refuseAs(refuse, parsed.problem)
+}
+
+function readTolerance(value: unknown, refuse: Refuse): string | undefined {
+  const parsed = parseTolerance(textOfThreshold(value) ?? JSON.stringify(value ?? null))
+  return parsed.ok ? formatTolerance(parsed.tolerance) : refuseAs(refuse, parsed.problem)
 }
 
 /** In YAML, `- login: p95 < 300ms` without quotes is an object with one key. Null for what is neither that nor text. */

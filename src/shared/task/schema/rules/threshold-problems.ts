@@ -101,6 +101,16 @@ function ownMetricProblems(
   const name = threshold.step
   const metrics = ownMetricsOf(spec)
   const metric = metrics.find((one) => one.name === name)
+  if (threshold.everyMs !== undefined)
+    return metric === undefined
+      ? [unknownStep(path, name, parts, spec.scenarios !== undefined)]
+      : [
+          problem(
+            path,
+            expressionMsg('threshold.noWindows', { threshold: show(name) }),
+            expressionMsg('threshold.windowExample'),
+          ),
+        ]
   if (metric !== undefined) return figureProblems(path, threshold, metric)
   const type = OWN_METRIC_TYPES.findLast((one) => hasFigure(one, threshold))
   // If the run records no such metric, the threshold fails.

@@ -28,7 +28,7 @@ const CODE = /^(?:code\.(?!variables)|flow.*\.code$|steps\[\d+\]\.(?:before|afte
 /** Names that are only shown. */
 const LABEL = /^(?:name|steps\[\d+\]\.name|flow.*\.transaction)$/
 /** These repeat labels. */
-const REFERENCE = /^(?:flow|thresholds|relogin|steps\[\d+\]\.with)\b/
+const REFERENCE = /^(?:flow|thresholds|tolerances|relogin|steps\[\d+\]\.with)\b/
 /** The inside of literal braces, such as `{{'{{'}}`. */
 export const QUOTED: RegExp = /^\s*(?:'[^']*'|"[^"]*")\s*$/
 

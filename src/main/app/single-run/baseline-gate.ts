@@ -11,7 +11,12 @@ import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { msg } from '../../../shared/messages/en/results.ts'
 import { Message, type Language, type MessageData, type Text } from '../../../shared/messages/message.ts'
-import type { BaselineResult } from '../../../shared/results/verdict/decide-ending.ts'
+import {
+  decideEnding,
+  isSuccess,
+  judgedBy,
+  type BaselineResult,
+} from '../../../shared/results/verdict/decide-ending.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { messageOf } from '../../../shared/results/scenarios/parent-verdict.ts'
 import { doubtOfBaseline } from '../../../shared/compare/baseline.ts'
@@ -20,14 +25,16 @@ import { whyNotPlannedAlike } from '../../../shared/compare/planned-run.ts'
 import { shareableSpec } from '../../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { shareable, shareableBaseline } from '../../report/shareable-comparison.ts'
+import { requireTolerances } from '../../../shared/compare/tolerate.ts'
+import type { App } from '../app.ts'
 
 /** `run --fail-on worse`: fails a run that is clearly worse than its baseline, or could not be compared with it. */
 export interface BaselineGate {
-  /** Compares a run that has not failed for another reason. */
-  compare(run: ComparableRun): BaselineResult
-  /** Whether another run must confirm this result. If so, says so on stderr. */
+  /** Compares a run that has not failed for another reason, stores that, and returns the result with its new ending. */
+  judge(summary: Summary, app: Pick<App, 'addComparison'>): Promise<Summary>
+  /** Whether another run must confirm this result. If so, says so. */
   needsAnotherRun(summary: Summary): boolean
-  /** Prints the result of the comparison on stderr. */
+  /** Prints the result of the comparison. */
   explain(): void
 }
 
@@ -46,6 +53,7 @@ export function openGate(
   { failOn, baseline: wanted, lang }: Pick<RunFlags, 'failOn' | 'baseline' | 'lang'>,
   baseline: ComparableRun | null,
   spec: TaskSpec,
+  print: (line: string) => void,
   notices: readonly Text[] = [],
 ): BaselineGate {
   requireFailOn(failOn)
@@ -59,17 +67,27 @@ export function openGate(
   const obstacle = baseline && whyNotPlannedAlike(shareable(baseline), shareableSpec(spec))
   if (obstacle)
     throw new AppError('bad-input', msg('baseline.otherPlan', { reason: obstacle }), { hint: msg('baseline.renew') })
+  // The task of a script does not know the names of its requests, but its baseline does.
+  if (baseline !== null && spec.script !== undefined) requireTolerances(spec.tolerances ?? [], [baseline], 'tolerances')
   const language = terminalLanguage(lang)
-  const print = (text: string): void => void process.stderr.write(`${text}\n`)
   // Another run would send the same unique rows again.
   const canRepeat = workloadsIn(spec).every((one) => limitingData(one.spec) === null)
   let runs = 0
   let last: Comparison | null = null
+  const compare = (summary: Summary): BaselineResult => {
+    if (baseline === null) return { warning: msg('warning.no-baseline') }
+    last = shareableBaseline(baseline, { summary, spec })
+    return { failure: failureOf(last), warning: doubtOfBaseline(baseline) }
+  }
   return {
-    compare(run) {
-      if (baseline === null) return { warning: msg('warning.no-baseline') }
-      last = shareableBaseline(baseline, run)
-      return { failure: failureOf(last), warning: doubtOfBaseline(baseline) }
+    async judge(summary, app) {
+      const { cause } = summary.ending
+      // A script without responses has not failed yet, as in k6.
+      if (!isSuccess(cause) && cause !== 'script-no-response') return summary
+      const result = compare(summary)
+      await app.addComparison(summary.run.id, result)
+      // Not read back from the store: the verdict must be right even if that is not available.
+      return { ...summary, ...decideEnding(judgedBy(summary), { baseline: result }) }
     },
     needsAnotherRun(summary) {
       const { outcome, cause } = summary.ending

@@ -1,5 +1,5 @@
-import { expect, test, vi } from 'vitest'
-import { openGate } from '../../../../src/main/cli/commands/baseline-gate.ts'
+import { expect, test } from 'vitest'
+import { openGate } from '../../../../src/main/app/single-run/baseline-gate.ts'
 import { msg } from '../../../../src/shared/messages/en/results.ts'
 import { specOf } from '../../../contract/fixtures.ts'
 
@@ -11,8 +11,7 @@ test.each([
   ['does not start the load again after a stop', [{ kind: 'stop-requested' }], false, specOf()],
   ['does not send unique rows again', [], false, withCodes],
 ])('--fail-on worse %s', (_, events, decision, spec) => {
-  const printing = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  const gate = openGate({ failOn: 'worse', baseline: 'last' }, null, spec)
+  const gate = openGate({ failOn: 'worse', baseline: 'last' }, null, spec, () => undefined)
   const summary = {
     events,
     verdict: 'not-trustworthy',
@@ -20,5 +19,4 @@ test.each([
     sentence: msg('verdict.nothing-sent'),
   }
   expect(gate.needsAnotherRun(summary)).toBe(decision)
-  printing.mockRestore()
 })
