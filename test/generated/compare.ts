@@ -1,6 +1,7 @@
 import { stringify } from 'yaml'
 import type { Engine } from '../../src/main/engine/run/plan.ts'
 import { AppError } from '../../src/shared/errors.ts'
+import { blocksIn } from '../../src/shared/task/steps/flow.ts'
 import { diceOf } from './dice.ts'
 import { runGenerated, sharingEngine, tryGenerated, type Measured } from './execute.ts'
 import { generateTask, NO_SCENARIO, type Task, type Workload } from './generator.ts'
@@ -83,7 +84,10 @@ function interpretTask(task: Task, ledger: readonly Entry[], isTried = false): I
 }
 
 function compareTry(hasPassed: boolean, scenarios: readonly Interpreted[]): void {
-  for (const { counts } of scenarios) same('iterations', counts.iterations, 1)
+  for (const { counts, workload } of scenarios) {
+    const branches = blocksIn(workload.flow).flatMap((block) => ('choose' in block ? block.choose : []))
+    same('iterations', counts.iterations, Math.max(1, Math.min(counts.iterations, branches.length)))
+  }
   checkQueue(passedIn(scenarios), scenarios.length === 1)
   same('passed', hasPassed, !scenarios.some(({ counts }) => counts.failed + (counts.parts['logout']?.failed ?? 0) > 0))
 }
@@ -106,7 +110,7 @@ function compareCounts({ aggregate }: Measured, { counts, planned, requests }: I
   same('completed, failed and cancelled', [completed, failed, cancelled], [counts.iterations, counts.failed, 0])
   if (planned !== undefined) same('completed and dropped', completed + dropped, planned)
   same('requests', aggregate.figures.sent().requests, requests.length)
-  for (const name of ['relogins', 'refreshes', 'refusedRefreshes', 'retries'] as const)
+  for (const name of ['relogins', 'refreshes', 'refusedRefreshes', 'retries', 'missedCleanups'] as const)
     same(name, aggregate.figures.sent()[name] ?? 0, counts[name])
   const { put = 0, taken = 0, givenUp = 0, stillWaiting = 0 } = aggregate.figures.sent().queues?.[0] ?? {}
   same('queue', { put, taken, withoutValue: givenUp + stillWaiting }, countsOfQueue(counts.passed))

@@ -1,5 +1,6 @@
 import { LIMIT_MODES } from '../../src/shared/task/steps/rate-limits.ts'
 import type { FlowPart, RateLimit, StepSpec } from '../../src/shared/task/task.ts'
+import { withLists } from '../../src/shared/task/steps/enabled-steps.ts'
 import { diceOf, type Dice } from './dice.ts'
 import { withUserValues } from './user-values.ts'
 
@@ -13,7 +14,7 @@ import { withUserValues } from './user-values.ts'
 
 export interface Step extends Pick<
   StepSpec,
-  'name' | 'once' | 'extract' | 'checks' | 'onFailure' | 'thinkTime' | 'rateLimit' | 'retry'
+  'name' | 'once' | 'extract' | 'checks' | 'onFailure' | 'thinkTime' | 'rateLimit' | 'retry' | 'cleanup'
 > {
   request: { method: 'POST'; url: string; headers?: { authorization: string } }
 }
@@ -88,7 +89,10 @@ export function generateTask(seed: number, origin: string, protocol: 'http1' | '
   const ofCode = seed % 16 === 0 ? diceOf(`code ${seed}`) : null
   const workload = (name: string): Workload =>
     withUserValues(
-      new WorkloadWriter(dice, origin, name, ofQueues, ofCode).write(data),
+      withCleanups(
+        new WorkloadWriter(dice, origin, name, ofQueues, ofCode).write(data),
+        diceOf(`cleanup ${seed} ${name}`),
+      ),
       diceOf(`values ${seed} ${name}`),
     )
   const scope = dice.chance(0.5) && { connectionScope: dice.pick(['shared', 'iteration']) }
@@ -98,6 +102,30 @@ export function generateTask(seed: number, origin: string, protocol: 'http1' | '
     transport: { follow: true, timeout: '60s', protocol, ...scope },
   }
   return withPacing(task, diceOf(`pacing ${seed}`))
+}
+
+/** Ends some lists with a step that cleans up the value of their first step. */
+function withCleanups(workload: Workload, { chance, pick }: Dice): Workload {
+  if (chance(0.5)) return workload
+  const steps = [...workload.steps]
+  const ended = (parts: FlowPart[], key = ''): FlowPart[] => {
+    const inner = parts.map((part) => (typeof part === 'string' ? part : withLists(part, ended)))
+    const first = steps.find(({ name }) => name === parts[0])
+    if (first === undefined || key === '.parallel' || chance(0.3)) return inner
+    const name = first.name.replace('first', 'cleanup')
+    const url = `${first.request.url.replace(first.name, name)}&value={{step.${Object.keys(first.extract!)[0]}}}`
+    const onFailure = pick(['stop', 'continue'] as const)
+    steps.push({
+      name,
+      cleanup: true,
+      onFailure,
+      request: { ...first.request, url },
+      ...(first.retry && { retry: first.retry }),
+    })
+    return [...inner, name]
+  }
+  const flow = ended(workload.flow ?? steps.flatMap(({ name, once }) => (once === undefined ? name : [])))
+  return { ...workload, steps, ...(workload.flow && { flow }) }
 }
 
 /** Rate limits and skipped pauses change when requests are sent, but not which. */

@@ -19,6 +19,7 @@ export interface Counts {
   refreshes: number
   refusedRefreshes: number
   retries: number
+  missedCleanups: number
   /** In the order of the iterations. A user who gives up takes undefined. */
   passed: ({ put: string } | { taken: string | undefined })[]
   /** The steps and transactions that were executed. */
@@ -68,6 +69,7 @@ export function interpret(workload: Workload, ledger: readonly Entry[], isTried:
     refreshes: 0,
     refusedRefreshes: 0,
     retries: 0,
+    missedCleanups: 0,
     parts: {},
     pausedMs: {},
     passed: [],
@@ -109,6 +111,9 @@ class Iteration {
   readonly #kept: string[]
   readonly #transactions: { failed: boolean; pausedMs: number }[] = []
   #failed = false
+  /** The values that steps have found in this iteration, and that no cleanup step has had yet. */
+  readonly #uncleaned = new Set<string>()
+  #isCleaning = false
   /** The latest new login was a refresh. */
   #isRefreshed = false
   readonly #firstCode: number
@@ -142,11 +147,33 @@ class Iteration {
       this.#list(flow ?? steps.filter(({ once }) => once === undefined).map(({ name }) => name))
     } catch (error) {
       if (!(error instanceof Stop)) throw error
+      this.#cleanUp()
     }
     this.#logOut()
     same(`request after the end of ${this.#label}`, this.#left[0]?.step, undefined)
     this.#counts.iterations++
     if (this.#failed) this.#counts.failed++
+  }
+
+  /** The steps of inner lists are written first. */
+  #cleanUp(): void {
+    this.#isCleaning = true
+    let isLockedOut = false
+    for (const step of this.#workload.steps.filter((one) => one.cleanup && this.#hasWork(one))) {
+      try {
+        const mustLogIn = !this.#user.isLoggedIn
+        if (mustLogIn && !isLockedOut) this.#isRefreshed = this.#renewLogin()
+        if (!isLockedOut) this.#together([step], mustLogIn)
+      } catch (error) {
+        if (!(error instanceof Stop)) throw error
+        isLockedOut = !this.#user.isLoggedIn
+      }
+      if (isLockedOut) this.#counts.missedCleanups++
+    }
+  }
+
+  #hasWork(step: Step): boolean {
+    return this.#uncleaned.has(valueOf(step)!)
   }
 
   /** The ledger shows whether the user has left after this iteration. */
@@ -174,8 +201,8 @@ class Iteration {
     if (refresh !== undefined) {
       const outcome = this.#step(refresh, [refresh], false)
       this.#count(refresh.name, outcome === 'failed')
-      if (outcome === 'failed') this.#fail(['stop'])
-      this.#counts[outcome === 'passed' ? 'refreshes' : 'refusedRefreshes']++
+      if (outcome === 'failed') this.#fail([this.#isCleaning ? 'fail-at-end' : 'stop'])
+      else this.#counts[outcome === 'passed' ? 'refreshes' : 'refusedRefreshes']++
       if (outcome === 'passed') return (user.isLoggedIn = true)
       user.drawn.drawAgain()
     }
@@ -187,7 +214,7 @@ class Iteration {
   #list(parts: readonly FlowPart[] = []): void {
     const named = (name: string): Step => this.#workload.steps.find((step) => step.name === name)!
     for (const part of parts) {
-      if (typeof part === 'string') this.#together([named(part)])
+      if (typeof part === 'string') this.#together([named(part)].filter((one) => !one.cleanup || this.#hasWork(one)))
       else if ('parallel' in part) this.#together(part.parallel.map(named))
       else if ('code' in part) this.#code(part)
       else if ('put' in part) this.#put(part.value)
@@ -295,7 +322,7 @@ class Iteration {
   }
 
   #step(step: Step, group: readonly Step[], isRepeated: boolean): Outcome {
-    const needed = /{{step\.(\w+)}}/.exec(step.request.url)?.[1]
+    const needed = valueOf(step)
     const value = needed && this.#user.values[needed]
     const answer = needed !== undefined && value === undefined ? NO_ANSWER : this.#send(step, group, 'POST', value)
     if (answer.status === this.#workload.relogin?.status && (step.once ?? 'refresh') === 'refresh') {
@@ -305,7 +332,11 @@ class Iteration {
     this.#user.drawn.executed(step)
     const found = Object.entries(step.extract ?? {}).map(([name, text]) => this.#extract(name, text, answer))
     const checks = (step.checks ?? []).map((check) => holds(check, (field) => textOf(answer, field)))
-    return answer.status === 200 && [...found, ...checks].every(Boolean) ? 'passed' : 'failed'
+    const hasPassed = answer.status === 200 && [...found, ...checks].every(Boolean)
+    if (step.cleanup) this.#uncleaned.delete(needed!)
+    const creates = this.#workload.steps.some((one) => one.cleanup && valueOf(one)! in (step.extract ?? {}))
+    if (step.cleanup ? !hasPassed : creates && answer.status === 0) this.#counts.missedCleanups++
+    return hasPassed ? 'passed' : 'failed'
   }
 
   /** Takes the request of a step from the ledger, compares it, and follows redirects and retries. */
@@ -350,6 +381,7 @@ class Iteration {
     if (value === undefined && keep !== undefined) return true
     if (value === undefined && this.#kept.includes(name)) this.#user.hasLostValue = true
     this.#user.values[name] = value
+    this.#uncleaned[value === undefined ? 'delete' : 'add'](name)
     return value !== undefined
   }
 
@@ -360,10 +392,15 @@ class Iteration {
   }
 }
 
+/** The name of the extracted value that a step sends. */
+function valueOf({ request }: Step): string | undefined {
+  return /{{step\.(\w+)}}/.exec(request.url)?.[1]
+}
+
 /** Evaluates a condition or a check. With a missing value, only `!=` holds. */
-function holds(comparison: string, valueOf: (name: string) => string | undefined): boolean {
+function holds(comparison: string, read: (name: string) => string | undefined): boolean {
   const [, name = '', operator, text] = /^(?:step|\$)\.(\w+) ([=!]=) "(.*)"$/.exec(comparison)!
-  return (valueOf(name) === text) === (operator === '==')
+  return (read(name) === text) === (operator === '==')
 }
 
 function textOf({ body }: Answer, field: string): string | undefined {

@@ -16,12 +16,14 @@ export function withUserValues(workload: Workload, { chance, pick }: Dice): Work
   // Whether a step follows the others in the last block is too hard to tell for the interpreter.
   const candidates = stepsIn(typeof order.at(-1) === 'string' ? order : order.slice(0, -1))
   const marking = pick([candidates.at(-1), pick(candidates)])
+  // At a plain rate, no user could keep the value of the last step.
+  const isKept = workload.load.rate === undefined || workload.load.userPool !== undefined
   const steps = workload.steps.map((step): Step => {
     const { name, once, request, extract } = step
     if (once === 'setup' || once === 'teardown') return step
     const drawn = once === undefined ? chance(0.5) && 'order' : once !== 'leave' && 'verifier'
     const url = `${request.url}&nonce={{string 12}}&device={{draw.device}}${drawn ? `&${drawn}={{draw.${drawn}}}` : ''}`
-    const marks = name === marking && extract !== undefined
+    const marks = name === marking && extract !== undefined && (isKept || name !== order.at(-1))
     return {
       ...step,
       request: { ...request, url },

@@ -167,7 +167,7 @@ function addTry(program: Command, entries: Entries, done: (code: number) => void
     program
       .command('try')
       .argument('[url|task.yaml|-]')
-      .description('execute one iteration, and print its requests, responses, values and checks')
+      .description('execute one iteration for each branch, and print its requests, responses, values and checks')
       .option('--full', 'print up to 64 KiB of each body')
       .option('--show-tokens', 'do not mask cookies, tokens and other fields because of their names')
       .option('--inspect <port>', 'let code in steps wait for a debugger on this port of 127.0.0.1, e.g. 9229')

@@ -6,7 +6,8 @@ import type { Preparation } from '../task/preparation.ts'
 
 /** Something that happens while a task is tried, in the order in which it happens. */
 export type TryEvent =
-  | { type: 'stage'; stage: 'setup' | 'iteration' | 'teardown'; scenario?: string | undefined }
+  /** `iteration`: as in `TryStep`. */
+  | { type: 'stage'; stage: 'setup' | 'iteration' | 'teardown'; scenario?: string | undefined; iteration?: number }
   | { type: 'request'; step: TryStep }
   /** A check of a script. Checks of steps are part of their request. */
   | { type: 'check'; name: string; ok: boolean }
@@ -68,6 +69,8 @@ export interface TryResult {
   visits?: Record<string, number>
   /** Set if the flow had more steps than are tried: how many were executed. */
   stoppedAfter?: number
+  /** The steps that no iteration has reached, in their written order. Missing if there are none. */
+  unreached?: string[]
   /** Set if the user found this queue empty. */
   emptyQueue?: string
 }
@@ -112,6 +115,8 @@ export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {
   code?: TriedCode
   /** In a flow: the path of the step, or of its parallel block, as in `visits`. */
   place?: string
+  /** From 2, for the further iterations that take the other branches of random choices. */
+  iteration?: number
   /** The response is a refusal, and `retry` sends the request again after this wait. */
   retryInMs?: number
 }

@@ -65,7 +65,8 @@ async function tryRequests(
     throw error
   })
   if (!ok && steps.every((step) => step.ok)) throw new AppError('bad-input', problem)
-  const { lane, visits, stoppedAfter, emptyQueue } = stages.find(({ stage }) => stage === 'iteration') ?? stages[0]!
+  const { lane, visits, stoppedAfter, emptyQueue, unreached } =
+    stages.find(({ stage }) => stage === 'iteration') ?? stages[0]!
   return {
     lane,
     ok,
@@ -73,6 +74,7 @@ async function tryRequests(
     ...(hasSteps(task.spec) && { steps }),
     ...(visits && { visits }),
     ...(stoppedAfter !== undefined && { stoppedAfter }),
+    ...(unreached && { unreached }),
     ...(emptyQueue !== undefined && { emptyQueue }),
   }
 }

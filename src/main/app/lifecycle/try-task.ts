@@ -23,7 +23,7 @@ import { FAILED_REQUESTS } from '../../../shared/task/thresholds/k6-metrics.ts'
 import type { LifecycleResults } from '../../engine/script/call-script.ts'
 import { StepLifecycle, type PassedValues } from './step-lifecycle.ts'
 import { scrubbedEvent } from '../../engine/try/scrubbed-event.ts'
-import { msg as flowMsg } from '../../../shared/messages/en/flow.ts'
+import { tryNotes } from '../../../shared/contract/try-notes.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 import { giversFirst } from '../../../shared/task/steps/with-others.ts'
 import type { TriedItems } from '../../engine/try/tried-queues.ts'
@@ -32,7 +32,10 @@ import type { Workload } from '../../../shared/task/workload.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 
 /** What the events do not say about a setup, an iteration or a teardown. */
-export interface TriedPart extends Pick<TryResult, 'lane' | 'ok' | 'visits' | 'stoppedAfter' | 'emptyQueue'> {
+export interface TriedPart extends Pick<
+  TryResult,
+  'lane' | 'ok' | 'visits' | 'stoppedAfter' | 'emptyQueue' | 'unreached'
+> {
   stage: 'setup' | 'iteration' | 'teardown'
 }
 
@@ -145,10 +148,7 @@ async function tryRequests(task: Workload, options: TryOptions, left: LeftByTrie
     steps.map((step) => withThrownPath(step, executed, stepNamesOf(spec))),
     options,
   )
-  if (result.stoppedAfter !== undefined)
-    listener({ type: 'note', message: flowMsg('flow.tryStopped', { count: result.stoppedAfter }) })
-  if (result.emptyQueue !== undefined)
-    listener({ type: 'note', message: flowMsg('queue.tryEmpty', { queue: result.emptyQueue }) })
+  for (const message of tryNotes(result)) listener({ type: 'note', message })
   if (result.error !== null && result.error.message !== steps.at(-1)?.error?.message)
     listener({ type: 'error', message: messageOfField(result.error, 'message') })
   onResult?.({ ...result, stage: 'iteration' })
@@ -156,7 +156,12 @@ async function tryRequests(task: Workload, options: TryOptions, left: LeftByTrie
 }
 
 function showSteps(steps: readonly TryStep[], { listener, showsTokens }: TryOptions): void {
-  for (const step of showsTokens ? steps : withoutTokensOfCode(steps)) listener({ type: 'request', step })
+  for (const [i, step] of (showsTokens ? steps : withoutTokensOfCode(steps)).entries()) {
+    const { iteration } = step
+    if (iteration !== undefined && iteration !== steps[i - 1]?.iteration)
+      listener({ type: 'stage', stage: 'iteration', iteration })
+    listener({ type: 'request', step })
+  }
 }
 
 function withoutTokensOfCode(steps: readonly TryStep[]): TryStep[] {

@@ -31,16 +31,18 @@ async function tryOnce(target: string | undefined, flags: TryFlags, entries: Ent
   const language = terminalLanguage(flags.lang)
   const showsTokens = flags.showTokens === true
   const style = { language, showsTokens, isFull: flags.full === true, paint: painter(process.stdout, flags.color) }
+  let isComplete = true
   const hasPassed = await tryTask(task, {
     entry: entries.process,
     allowedHosts: [...hostsAllowedFor(task.spec), ...(flags.allowHost ?? [])],
     showsTokens,
     listener: (event) => process.stdout.write(`${eventLines(event, style).join('\n')}\n`),
+    onResult: ({ unreached }) => (isComplete &&= unreached === undefined),
     warn: warningPrinter(flags),
     inspection,
   })
   if (inspection?.wasUsed === false) flagWarning(['--inspect'], msg('inspect.noCode')).forEach(warningPrinter(flags))
-  process.stdout.write(`\n${resultLine(hasPassed, style)}\n`)
+  process.stdout.write(`\n${resultLine(hasPassed, isComplete, style)}\n`)
   return hasPassed ? EXIT.passed : EXIT.thresholdFailed
 }
 

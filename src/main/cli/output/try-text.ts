@@ -23,6 +23,7 @@ export interface TryStyle {
 const WORDS = {
   setup: { en: 'Setup', 'zh-CN': '准备' },
   iteration: { en: 'Iteration', 'zh-CN': '迭代' },
+  branch: { en: 'another branch', 'zh-CN': '另一个分支' },
   teardown: { en: 'Teardown', 'zh-CN': '清理' },
   found: { en: 'found', 'zh-CN': '实际为' },
   binary: { en: 'binary data', 'zh-CN': '二进制数据' },
@@ -37,6 +38,7 @@ const WORDS = {
   retry: { en: 'Refused; sent again after', 'zh-CN': '被拒绝；重发前等待' },
   noResponse: { en: 'no response', 'zh-CN': '无响应' },
   passed: { en: 'PASSED', 'zh-CN': '通过' },
+  partly: { en: 'PASSED, except for the steps that were not reached', 'zh-CN': '通过（未执行到的步骤除外）' },
   failed: { en: 'FAILED', 'zh-CN': '未通过' },
 }
 
@@ -47,6 +49,8 @@ export function eventLines(event: TryEvent, style: TryStyle): string[] {
   const { language, paint } = style
   switch (event.type) {
     case 'stage':
+      if (event.iteration !== undefined)
+        return ['', paint('bold', `${WORDS.iteration[language]} ${event.iteration} (${WORDS.branch[language]})`)]
       return ['', paint('bold', [WORDS[event.stage][language], event.scenario].filter(Boolean).join(': '))]
     case 'request':
       return ['', ...stepLines(style.showsTokens ? event.step : masked(event.step), style)]
@@ -61,8 +65,8 @@ export function eventLines(event: TryEvent, style: TryStyle): string[] {
   }
 }
 
-export function resultLine(hasPassed: boolean, style: TryStyle): string {
-  return marked(hasPassed, WORDS[hasPassed ? 'passed' : 'failed'][style.language], style)
+export function resultLine(hasPassed: boolean, isComplete: boolean, style: TryStyle): string {
+  return marked(hasPassed, WORDS[!hasPassed ? 'failed' : isComplete ? 'passed' : 'partly'][style.language], style)
 }
 
 function stepLines(step: TryStep, style: TryStyle): string[] {

@@ -45,6 +45,8 @@ export class Cleanups {
   readonly #compiled: CompiledSteps
   readonly #rules: LedgerRules
   readonly #repeated: readonly number[]
+  /** By step: whether it may create something that a cleanup step removes. */
+  readonly #creates: readonly boolean[]
   readonly #sink: Pick<IterationSink, 'cleanupMissed'>
   /** By slot: the step or group that the usual order has reached. Undefined before the first and after the last. */
   readonly #reached: (number | undefined)[] = []
@@ -67,6 +69,13 @@ export class Cleanups {
     this.#rules = { ...plan, names, needs }
     this.#compiled = compiled
     this.#repeated = spec.steps.flatMap(({ once }, i) => (once === undefined ? i : []))
+    this.#creates = compiled.steps.map(({ request, isCode, extracts }, i) => {
+      const provided = [
+        ...plan.replaced[i]!,
+        ...(this.#repeated.includes(i) ? extracts.map(({ place }) => names[place]!) : []),
+      ]
+      return provided.some((name) => plan.needed.has(name)) && (isCode === true || !READING.includes(request.method))
+    })
     this.#sink = sink
   }
 
@@ -125,7 +134,7 @@ export class Cleanups {
     const { step, iteration } = flight
     if (iteration.isLeaving) return
     iteration.ledger!.began(step)
-    if (this.#rules.steps.has(step) || this.#creates(step)) this.#awaited.add(flight)
+    if (this.#rules.steps.has(step) || this.#creates[step]!) this.#awaited.add(flight)
   }
 
   /** The attempt was refused, so it has changed nothing. */
@@ -249,11 +258,5 @@ export class Cleanups {
   #membersOf(step: number): readonly number[] {
     const { steps, program } = this.#compiled
     return step < steps.length ? [step] : (program!.groups[step - steps.length] ?? [])
-  }
-
-  #creates(step: number): boolean {
-    const { request, isCode } = this.#compiled.steps[step]!
-    const provides = this.#rules.replaced[step]!.some((name) => this.#rules.needed.has(name))
-    return provides && (isCode === true || !READING.includes(request.method))
   }
 }

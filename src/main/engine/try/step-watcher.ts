@@ -30,6 +30,8 @@ export interface Seen {
   step: number
   name: string
   place: string | undefined
+  /** The number of its iteration. */
+  n: number
   exchange: Exchange | null
   failure: StepFailure | null
   url: string
@@ -45,7 +47,10 @@ export interface Seen {
   retryInMs: number | null
 }
 
-export type End = Pick<Iteration, 'failed' | 'loopFailure'>
+export interface End extends Pick<Iteration, 'failed' | 'loopFailure'> {
+  /** How many steps all iterations have had so far. */
+  stepsSeen: number
+}
 
 /** What is known of a step before it ends. Code may wait with a response while those of parallel steps arrive. */
 interface Underway {
@@ -62,9 +67,11 @@ export class StepWatcher implements IterationSink {
   readonly seen: Seen[] = []
   /** The end of the current iteration. */
   over: PromiseWithResolvers<End> = Promise.withResolvers()
+  /** A logout belongs to no iteration that could fail for it. */
+  hasFailedLogout = false
   readonly metrics: MetricValues
   /** Tells the place in the flow. */
-  trace: { place?: string } | undefined
+  trace: { placeOf(iteration: Iteration): string } | undefined
   readonly #specs: PreparedSteps['spec']['steps']
   readonly #compiled: CompiledSteps
   readonly #code: CodeWatcher | undefined
@@ -112,7 +119,8 @@ export class StepWatcher implements IterationSink {
   }
 
   stepEnded(flight: Flight, now: number): void {
-    const { step, failure, loading, dueAt } = flight
+    const { step, failure, loading, dueAt, iteration } = flight
+    this.hasFailedLogout ||= iteration.isLeaving && failure !== null && this.#compiled.steps[step]!.failsIteration
     if (failure?.hasNoResponse === true) return this.#see(flight, null, now)
     if (loading === null) return
     // The step lasts until the files of its page are loaded, and can fail because of them.
@@ -137,12 +145,14 @@ export class StepWatcher implements IterationSink {
     this.seen.at(-1)!.ofCode!.code.isOfFlow = true
   }
 
-  ended({ failed, loopFailure }: Iteration): void {
-    this.over.resolve({ failed, loopFailure })
+  ended({ failed, loopFailure, user }: Iteration): void {
+    // It is the only user, and has to try the other branches too.
+    user.isStopped = false
+    this.over.resolve({ failed, loopFailure, stepsSeen: this.seen.length })
   }
 
   cancelled(): void {
-    this.over.resolve({ failed: true, loopFailure: null })
+    this.over.resolve({ failed: true, loopFailure: null, stepsSeen: this.seen.length })
   }
 
   dropped(): void {
@@ -170,7 +180,8 @@ export class StepWatcher implements IterationSink {
       step,
       name: this.#compiled.steps[step]!.name,
       // A new login interrupts the flow, and is not part of it.
-      place: this.#specs[step]?.once === undefined ? this.trace?.place : undefined,
+      place: this.#specs[step]?.once === undefined ? this.trace?.placeOf(flight.iteration) : undefined,
+      n: flight.n,
       exchange,
       failure,
       ...targetOf(this.#compiled, flight),

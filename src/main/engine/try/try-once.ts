@@ -32,7 +32,9 @@ import type { LogTarget } from '../measure/log/request-log.ts'
 import { turnsOfLifecycle } from '../schedule/request-turns.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import { rowsPerIteration } from '../../../shared/task/steps/loop-rows.ts'
-import { countersIn, MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
+import { keepsUsers } from '../../../shared/task/users/user-rows.ts'
+import type { UserPlan } from '../schedule/user-pool.ts'
+import { blocksIn, countersIn, MAX_LOOP_LIMIT } from '../../../shared/task/steps/flow.ts'
 import type { TryStep } from '../../../shared/contract/try-event.ts'
 import { WHOLE } from '../../../shared/cluster/share.ts'
 import { compileLoad } from '../../../shared/task/load/load.ts'
@@ -43,7 +45,7 @@ import type { Workload } from '../../../shared/task/workload.ts'
 
 type Timings = TryResult['timings']
 
-/** The number of the single iteration that is sent. It selects the data rows. */
+/** The number of the first iteration that is sent. It selects the data rows. */
 const FIRST = 1
 
 /** Values from outside the task. */
@@ -83,9 +85,13 @@ export async function tryOnce(
   allowedHosts: readonly string[] = [],
   items: TriedItems = [],
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {
-  const { token, data } = await valuesFor(spec)
-  const result = await attempt(iterationSpec(spec), { token, data, items }, allowedHosts)
-  const secrets = [token, ...secretsOfAllRounds(spec, data), ...items.flatMap(([, item]) => item.secrets ?? [])]
+  const userPlan =
+    keepsUsers(spec.load) && blocksIn(spec.flow).some((block) => 'choose' in block) ? oneUser() : undefined
+  const { token, data } = await valuesFor(spec, userPlan?.userOfIteration)
+  const result = await attempt(iterationSpec(spec), { token, data, items, iterations: { userPlan } }, allowedHosts)
+  const numbers = new Set([FIRST, ...(result.steps ?? []).flatMap(({ iteration }) => iteration ?? [])])
+  const ofRows = [...numbers].flatMap((n) => secretsOfAllRounds(spec, data, n))
+  const secrets = [token, ...ofRows, ...items.flatMap(([, item]) => item.secrets ?? [])]
   secrets.push(...secretsOfShared(result.shared))
   const left = result.items?.map(([queue, item]): TriedItems[number] => [
     queue,
@@ -120,17 +126,22 @@ export async function executeOnce(
  * no code: secrets are not removed from the result.
  */
 export async function executeIterations(spec: Workload, wanted: Omit<Iterations, 'userPlan'>): Promise<TryStep[]> {
-  const userOfIteration = new Map<number, number>()
-  const userPlan = { load: compileLoad({ connections: 1, requests: wanted.count }), share: WHOLE, userOfIteration }
-  const values = await valuesFor(spec, userOfIteration)
+  const userPlan = oneUser()
+  const values = await valuesFor(spec, userPlan.userOfIteration)
   return (await attempt(spec, { ...values, iterations: { ...wanted, userPlan } }, [])).steps ?? []
+}
+
+/** The user stays logged in, and keeps its rows from one iteration to the next. */
+function oneUser(): UserPlan {
+  const load = compileLoad({ connections: 1, requests: 1 })
+  return { load, share: WHOLE, userOfIteration: new Map(), staysConnected: true }
 }
 
 async function valuesFor(spec: Workload, userOfIteration?: Map<number, number>, logTo?: LogTarget): Promise<Values> {
   return { token: await tokenFor(spec, logTo), data: cursorsOf(await openData(spec), 0, userOfIteration) }
 }
 
-function secretsOfAllRounds(spec: Workload, rows: ValueSources['data']): string[] {
+function secretsOfAllRounds(spec: Workload, rows: ValueSources['data'], n: number): string[] {
   return Object.entries(spec.data ?? {}).flatMap(([name, file]) =>
     Array.from(
       {
@@ -139,7 +150,7 @@ function secretsOfAllRounds(spec: Workload, rows: ValueSources['data']): string[
           MAX_LOOP_LIMIT,
         ),
       },
-      (_, round) => secretsOfRows({ data: { [name]: file } }, rows, FIRST, round),
+      (_, round) => secretsOfRows({ data: { [name]: file } }, rows, n, round),
     ).flat(),
   )
 }

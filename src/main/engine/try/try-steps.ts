@@ -14,6 +14,7 @@ import type { IterationOptions } from '../iteration/lane-parts.ts'
 import type { Iteration } from '../iteration/state/iteration.ts'
 import type { ValueSources } from '../request/variables.ts'
 import { loadCodeRuntime } from '../code/lane/load-runtime.ts'
+import { BranchTour } from './branch-tour.ts'
 import { CodeWatcher, type CodeOfLifecycle } from './tried-code.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { ExecutedOnce } from './once-messages.ts'
@@ -38,9 +39,10 @@ const LONGEST_HOLD_MS = 1000
 
 type Path = Pick<TryResult, 'visits' | 'stoppedAfter'>
 
-/** Several iterations of the same user. They end with the first that fails. */
+/** Several iterations of the same user. */
 export interface Iterations {
-  count: number
+  /** They end with the first that fails. By default, there are as many as the branches of random choices need. */
+  count?: number
   /** Between two of them. */
   pauseMs?: number
   /** No further request is sent after it. */
@@ -51,8 +53,8 @@ export interface Iterations {
 
 /**
  * Executes one iteration without think times. If a run would execute only one of the steps (weighted order), all are
- * executed. A flow is followed as in the first iteration of a run, up to `MAX_STEPS` requests. The result is `ok` unless
- * a run would count the iteration as failed. Throws AppError `bad-input`.
+ * executed. A flow is followed up to `MAX_STEPS` requests, with further iterations for its random choices. The result is `ok`
+ * unless a run would count an iteration as failed. Throws AppError `bad-input`.
  * @param items what earlier tries have put into queues. Undefined for a setup or teardown, which has none.
  * @param stage for a setup or teardown with code, which may repeat its steps more often.
  */
@@ -63,7 +65,7 @@ export async function trySteps(
   guards: Pick<IterationOptions, 'mayReach' | 'mayStillReach' | 'mayLoadFrom' | 'watch' | 'turns'>,
   stage?: CodeOfLifecycle,
   items?: TriedItems,
-  { count, pauseMs = 0, signal, userPlan }: Iterations = { count: 1 },
+  { count, pauseMs = 0, signal, userPlan }: Iterations = {},
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {
   const lanes = await decideStepLanes(spec)
   const traced = { ...spec, ...(spec.flow && { flow: tracedFlow(spec.flow) }) }
@@ -72,7 +74,8 @@ export async function trySteps(
   const code = hasStepCode(spec) ? new CodeWatcher(spec, stage) : undefined
   const sink = new StepWatcher({ ...prepared, compiled }, code)
   const { seen } = sink
-  const isFull = (): boolean => signal?.aborted === true || (stage === undefined && seen.length >= MAX_STEPS * count)
+  const mostSteps = stage === undefined ? MAX_STEPS * (count ?? 1) : Infinity
+  const isFull = (): boolean => signal?.aborted === true || seen.length >= mostSteps
   const trace = (sink.trace = compiled.program && traceOf(compiled.program, isFull))
   const path: Path = trace ? { visits: trace.visits } : {}
   const isStopped = (): boolean => {
@@ -81,7 +84,9 @@ export async function trySteps(
   }
   const next = (iteration: Iteration): number => {
     const step = compiled.next(iteration)
-    return step >= 0 && isStopped() ? -1 : step
+    // Ends the iteration before this step, without a failure and with its cleanup.
+    if (step >= 0 && isStopped()) iteration.lossStops = 'at-once'
+    return step
   }
   const queues = items && worksWithOthers(spec) ? new TriedQueues(items) : undefined
   const settings = code && { log: code.log, store: code.store, summary: stage?.summary, isStopped }
@@ -99,24 +104,26 @@ export async function trySteps(
       code: settings && (await (await loadCodeRuntime())(spec, settings)),
     },
   )
-  const { failed, loopFailure } = await iterate(lane, sink, count, pauseMs)
+  const tour = count === undefined && spec.flow ? new BranchTour(spec.flow, compiled.program!) : undefined
+  const goesOn = (done: number, { failed }: End): boolean =>
+    tour === undefined ? !failed && done < (count ?? 1) : tour.planNext() && !isStopped()
+  const ends = await iterate(lane, sink, pauseMs, goesOn)
   const steps = seen.map((one) => stepResultOf(spec, one, one.sent && describeSent(one.sent, lanes.steps[one.step]!)))
-  const hasLeft = prepared.flights.every(({ iteration }) => !iteration.isLeaving || !iteration.failed)
-  const result = {
-    lane: lanes.choice,
-    ...lastResponse(steps),
-    ok: !failed && hasLeft,
-    steps,
-    ...path,
-    ...leftIn(queues, code),
-  }
-  return { ...withLoopFailure(result, loopFailure), ...(stage && code && { passedOn: valuesOf(spec, code.values) }) }
+  const ok = ends.every(({ failed }) => !failed) && !sink.hasFailedLogout
+  const left = { ...unreachedIn(compiled, seen), ...leftIn(queues, code) }
+  const result = { lane: lanes.choice, ...lastResponse(steps), ok, steps, ...path, ...left }
+  return { ...ends.reduce(withLoopFailure, result), ...(stage && code && { passedOn: valuesOf(spec, code.values) }) }
 }
 
 /** Nothing is counted, and the caller finds the secrets in the values. */
 function triedWaits(spec: Workload, { program }: CompiledSteps, queues: TriedQueues): FlowWaits {
   const unused = { scrub: (text: string) => text, secretsOf: () => [], count: () => {} }
   return new FlowWaits({ spec, program, queues, timers: SYSTEM_TIMERS, ...unused })
+}
+
+function unreachedIn({ steps }: CompiledSteps, seen: readonly Seen[]): Pick<TryResult, 'unreached'> {
+  const unreached = steps.flatMap(({ name }, i) => (seen.some(({ step }) => step === i) ? [] : name))
+  return unreached.length === 0 ? {} : { unreached }
 }
 
 function leftIn(
@@ -141,21 +148,29 @@ function optionsOfSteps(spec: Workload): IterationOptions {
   }
 }
 
-async function iterate(lane: IterationLane, sink: StepWatcher, count: number, pauseMs: number): Promise<End> {
+/** Returns how each iteration has ended. */
+async function iterate(
+  lane: IterationLane,
+  sink: StepWatcher,
+  pauseMs: number,
+  goesOn: (done: number, last: End) => boolean,
+): Promise<End[]> {
   const timer = setInterval(() => lane.tick(performance.now()), TICK_MS)
+  const isBusy = (): boolean => lane.pausing + (lane.leaving ?? 0) > 0
   try {
-    let end: End = { failed: false, loopFailure: null }
-    for (let n = 1; n <= count && !end.failed; n++) {
+    const ends: End[] = []
+    for (let n = 1; n === 1 || goesOn(n - 1, ends.at(-1)!); n++) {
       if (n > 1) {
         await sleep(pauseMs)
+        while (isBusy()) await sleep(TICK_MS)
         sink.over = Promise.withResolvers()
       }
       if (!lane.send(performance.now(), n) && n > 1) sink.cancelled()
-      end = await sink.over.promise
+      ends.push(await sink.over.promise)
     }
     lane.dismiss(performance.now())
     while ((lane.leaving ?? 0) > 0) await sleep(TICK_MS)
-    return end
+    return ends
   } finally {
     clearInterval(timer)
     lane.close()
@@ -167,11 +182,14 @@ function valuesOf({ setupValues = {} }: Workload, values: Iterable<[string, stri
   return Object.fromEntries([...values].filter(([name]) => valueNameOf(name) === name || name in setupValues))
 }
 
-/** Makes the failure of a loop the error of the result, and of the last step unless that has its own. */
-function withLoopFailure(result: TryResult & { steps: TryStep[] }, message: Iteration['loopFailure']): TryResult {
+type WithSteps = TryResult & { steps: TryStep[] }
+
+/** Makes the failure of a loop the error of the result, and of the last step of its iteration unless that has its own. */
+function withLoopFailure(result: WithSteps, { loopFailure: message, stepsSeen }: End): WithSteps {
   if (message === null) return result
   const error = { kind: 'check', ...texts({ message }) }
-  const last = result.steps.findLast(({ place }) => place !== undefined) ?? result.steps.at(-1)
+  const before = result.steps.slice(0, stepsSeen)
+  const last = before.findLast(({ place }) => place !== undefined) ?? before.at(-1)
   const steps = result.steps.map((step) => (step === last ? { ...step, ok: false, error: step.error ?? error } : step))
   return { ...result, error, steps }
 }
@@ -185,12 +203,13 @@ function atOnce(compiled: CompiledSteps, spec: StepsWorkload): CompiledSteps {
     thinkMs: (n: number) => (waiting.has(step.name) ? step.thinkMs(n) : 0),
     stopsIteration: !each && step.stopsIteration,
   }))
-  return each ? { ...compiled, steps, ...inSequence(executionOrder(spec.steps)) } : { ...compiled, steps }
+  const unpaced = { ...compiled, steps, pacing: undefined, skippedPauses: undefined, skippedTurns: undefined }
+  return each ? { ...unpaced, ...inSequence(executionOrder(spec.steps)) } : unpaced
 }
 
 function stepResultOf(spec: StepsWorkload, seen: Seen, sent: TryStep['sent']): TryStep {
   const { step, name, place, filled, values, exchange, failure, method, url, extracted, cookieNames, timings } = seen
-  const { ofCode, retryInMs } = seen
+  const { ofCode, retryInMs, n } = seen
   const checks = exchange === null ? [] : judgeChecks(checksOf(stepTasks(spec)[step]!), exchange, filled)
   checks.push(...(ofCode?.tests ?? []))
   const isExplained = exchange !== null && ofCode?.code.thrownAt === undefined && checks.some(({ ok }) => !ok)
@@ -211,6 +230,7 @@ function stepResultOf(spec: StepsWorkload, seen: Seen, sent: TryStep['sent']): T
     ...(sent && { sent }),
     ...(ofCode && { code: ofCode.code }),
     ...(place === undefined ? {} : { place }),
+    ...(n > 1 && { iteration: n }),
     ...(retryInMs === null ? {} : { retryInMs: Math.round(retryInMs) }),
     ...(cookieNames.length === 0 ? {} : { cookieNames }),
     error: failure === null || isExplained ? null : { kind: failure.kind, ...texts({ message: failure.message }) },
@@ -221,8 +241,8 @@ function stepResultOf(spec: StepsWorkload, seen: Seen, sent: TryStep['sent']): T
 interface FlowTrace {
   /** How often each part and each list was entered. */
   visits: Record<string, number>
-  /** The part that was entered last. */
-  place?: string
+  /** The place of the current step. */
+  placeOf(iteration: Iteration): string
 }
 
 /**
@@ -236,6 +256,8 @@ function tracedFlow(parts: readonly FlowPart[], path = 'flow', isWaiting = false
     if (typeof part === 'string' || 'parallel' in part) return { transaction: at, do: [part] }
     if ('transaction' in part) return { transaction: at, do: tracedFlow(part.do, `${at}.do`, isWaiting) }
     if ('pause' in part && !isWaiting) return { transaction: at, do: [{ pause: '0s' }] }
+    // Chance must not leave a block out.
+    if ('repeat' in part) part = { ...part, repeat: String(part.repeat).replace(/^0-/, '1-') }
     const waits = isWaiting || 'until' in part || 'while' in part
     return { transaction: at, do: [withLists(part, (list, key) => tracedFlow(list, at + key, waits))] }
   })
@@ -244,14 +266,17 @@ function tracedFlow(parts: readonly FlowPart[], path = 'flow', isWaiting = false
 
 /** @param program compiled from {@link tracedFlow}. */
 function traceOf(program: FlowProgram, isOver: () => boolean): FlowTrace {
-  const trace: FlowTrace = { visits: {} }
+  const visits: FlowTrace['visits'] = {}
   program.watcher = {
     begin: (_, transaction) => {
       if (isOver()) return
-      trace.place = program.transactions[transaction]!
-      trace.visits[trace.place] = (trace.visits[trace.place] ?? 0) + 1
+      const place = program.transactions[transaction]!
+      visits[place] = (visits[place] ?? 0) + 1
     },
     end: () => {},
   }
-  return trace
+  const placeOf = (iteration: Iteration): string =>
+    program.instructions.slice(0, program.positionOf(iteration).at).findLast((one) => one.do === 'begin')!.block
+      .transaction
+  return { visits, placeOf }
 }

@@ -368,8 +368,7 @@ async function drop(event: DragEvent): Promise<void> {
           :draft="draft"
           :tree="tree"
           :tried="trying ? undefined : triedRows"
-          :stopped-after="shownAttempt?.result?.stoppedAfter"
-          :empty-queue="shownAttempt?.result?.emptyQueue"
+          :result="shownAttempt?.result"
           @jump="jumpTo"
         >
           <RequestPage

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 import { DropdownMenuItem } from 'reka-ui'
 import { computed, defineAsyncComponent, nextTick, ref, useTemplateRef } from 'vue'
-import { msg } from '../../../shared/messages/en/flow.ts'
+import type { TryResult } from '../../../shared/contract/try-event.ts'
+import { tryNotes } from '../../../shared/contract/try-notes.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft/draft.ts'
 import PaneDivider from './fields/PaneDivider.vue'
@@ -24,8 +25,7 @@ const props = defineProps<{
   draft: Draft
   tree: TreeState
   tried?: ReadonlyMap<FlowNode, TriedRow> | undefined
-  stoppedAfter?: number | undefined
-  emptyQueue?: string | undefined
+  result?: TryResult | null | undefined
 }>()
 const emit = defineEmits<{ jump: [path: string] }>()
 const FlowCode = defineAsyncComponent(() => import('./FlowCode.vue'))
@@ -80,11 +80,8 @@ function backToTree(event: KeyboardEvent): void {
           {{ item.label }}
         </DropdownMenuItem>
       </template>
-      <p v-if="stoppedAfter" class="stopped warn" role="status">
-        {{ sentenceText(msg('flow.tryStopped', { count: stoppedAfter })) }}
-      </p>
-      <p v-if="emptyQueue" class="stopped warn" role="status">
-        {{ sentenceText(msg('queue.tryEmpty', { queue: emptyQueue })) }}
+      <p v-for="note in tryNotes(result ?? {})" :key="note.key" class="stopped warn" role="status">
+        {{ sentenceText(note) }}
       </p>
       <LoginOffer :draft="draft" />
       <PauseSum :draft="draft" />

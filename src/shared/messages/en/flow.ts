@@ -30,6 +30,7 @@ export const flow = {
   'disabled.thresholds': 'Not checked, because what they measure is disabled: {thresholds}.',
   'disabled.scenario': 'The scenario "{name}" is disabled.',
   'disabled.invalid': '{value} is neither true nor false.',
+  'flow.tryUnreached': 'Not reached, and so not tried: {names}.',
   'flow.tryStopped': 'Stopped after {count} steps. A run would continue with the rest of the flow.',
   'loop.limitUntil': 'The loop reached its limit of {limit} before {condition} was true',
   'loop.limitWhile': 'The loop reached its limit of {limit} while {condition} was still true',

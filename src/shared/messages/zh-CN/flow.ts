@@ -27,6 +27,7 @@ export const flow: Record<keyof typeof english, string> = {
   'disabled.thresholds': '以下通过标准的测量对象已禁用，因此不作检查：{thresholds}。',
   'disabled.scenario': '场景“{name}”已禁用。',
   'disabled.invalid': '{value}既不是 true 也不是 false。',
+  'flow.tryUnreached': '未执行到、因此未试发的步骤：{names}。',
   'flow.tryStopped': '已在{count}个步骤后停止。正式运行会继续执行流程的其余部分。',
   'loop.limitUntil': '循环已达到上限{limit}次，{condition}仍不成立',
   'loop.limitWhile': '循环已达到上限{limit}次，{condition}仍然成立',

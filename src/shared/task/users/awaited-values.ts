@@ -69,9 +69,11 @@ function awaitingOf(
   const sendingsWith = (kept: readonly string[], settable: readonly string[]): Sending[] =>
     steps.map((step, i) => {
       if (!wants(step) || needed.some((name) => isExpiredAt(spec, i, name))) return 'never'
-      // The last iteration of a user may have ended anywhere.
+      // The iteration before a logout or a cleanup may have ended anywhere.
       const certain =
-        step.once === 'leave' ? [...lasting, ...lastingValues(steps.slice(0, i), ['leave'])] : before[i]!.step
+        step.once === 'leave' || step.cleanup
+          ? [...lasting, ...lastingValues(steps.slice(0, i), ['leave'])]
+          : before[i]!.step
       if (needed.every((name) => certain?.includes(name))) return 'always'
       return lacking(i, kept).every((name) => settable.includes(name)) ? 'sometimes' : 'never'
     })

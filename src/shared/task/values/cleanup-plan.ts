@@ -1,5 +1,3 @@
-import { problem, type Problem } from '../../errors.ts'
-import { msg } from '../../messages/en/flow.ts'
 import { namesSetBy } from '../code/code-mentions.ts'
 import { flowCode } from '../code.ts'
 import { fieldOwner } from '../expressions/field-names.ts'
@@ -95,13 +93,4 @@ export function valueWrittenBy(block: FlowBlock): string | undefined {
   if ('append' in block) return listName(block.append)
   if ('forEach' in block) return block.as
   return listsIn(block).length === 0 ? assignedValues([block])[0] : undefined
-}
-
-export function cleanupProblems({ steps = [], stepOrder }: TaskSpec): Problem[] {
-  return steps.flatMap(({ cleanup, once }, i) => {
-    if (cleanup !== true) return []
-    const at = `steps[${i}].cleanup`
-    if (once !== undefined) return problem(at, msg('cleanup.withOnce', { once }), msg('cleanup.removeOne'))
-    return stepOrder === 'weighted' ? problem(at, msg('cleanup.weighted'), msg('cleanup.useChoose')) : []
-  })
 }

@@ -83,8 +83,14 @@ export type Instruction =
       end: number
       counts: BlockCounts
     }
-  /** `ends` are the cumulated weights of the choices, `starts` their first instructions. */
-  | { do: 'choose'; ends: number[]; starts: number[]; seed: number }
+  /** `ends` are the cumulated weights of the choices, `starts` their first instructions. Try once sets `steer`. */
+  | {
+      do: 'choose'
+      ends: number[]
+      starts: number[]
+      seed: number
+      steer?: (iteration: Iteration, drawn: number) => number
+    }
   | { do: 'go'; to: number }
   /** Takes the next row of a data file. */
   | { do: 'row'; data: string; nextRound: ((n: number) => number) | undefined }

@@ -219,8 +219,9 @@ export function follow(
       instruction.counts.executed++
       return at + 1
     case 'choose': {
-      const { ends, starts, seed } = instruction
-      return starts[chosen(ends, position.random(seed, at, n))]!
+      const { ends, starts, seed, steer } = instruction
+      const drawn = chosen(ends, position.random(seed, at, n))
+      return starts[steer?.(iteration, drawn) ?? drawn]!
     }
     case 'row':
       iteration.takeRow(instruction.data, instruction.nextRound?.(iteration.n))

@@ -58,7 +58,9 @@ export function* restOfFlow(
   }
   for (let at = position.at + 1; at < program.instructions.length;) {
     const instruction = program.instructions[at]!
-    if (instruction.do === 'step') yield instruction.step
-    at = instruction.do === 'step' ? at + 1 : passOver(instruction, at)
+    if (instruction.do === 'step') {
+      position.at = at++
+      yield instruction.step
+    } else at = passOver(instruction, at)
   }
 }

@@ -17,7 +17,6 @@ import { protocolOf } from '../../protocol.ts'
 import { canonicalRequest, requestObject } from './request-schema.ts'
 import { retryField } from './retry-schema.ts'
 import { MAX_STEPS, MAX_THINK_MS, formatThinkTime, parseThinkTime } from '../../steps/steps.ts'
-import { cleanupProblems } from '../../values/cleanup-plan.ts'
 import { show } from '../../../suggest.ts'
 import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
 import type { StepSpec, TaskSpec } from '../../task.ts'
@@ -203,6 +202,15 @@ export function stepProblems(spec: TaskSpec): Problem[] {
     return problems.filter((problem) => problem !== false)
   })
   return [...ofTask, ...ofSteps, ...cleanupProblems(spec), ...grpcStepProblems(spec, steps)]
+}
+
+function cleanupProblems({ steps = [], stepOrder }: TaskSpec): Problem[] {
+  return steps.flatMap(({ cleanup, once }, i) => {
+    if (cleanup !== true) return []
+    const at = `steps[${i}].cleanup`
+    if (once !== undefined) return problem(at, flowMsg('cleanup.withOnce', { once }), flowMsg('cleanup.removeOne'))
+    return stepOrder === 'weighted' ? problem(at, flowMsg('cleanup.weighted'), flowMsg('cleanup.useChoose')) : []
+  })
 }
 
 function readExtract(value: unknown, refuse: Refuse): Record<string, string> | undefined {
