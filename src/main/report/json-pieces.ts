@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { withReportedTokens } from '../../shared/results/counting/totals/answer-points.ts'
 import type { Point, Summary } from '../../shared/results/summary.ts'
 
 /** A text in pieces, so that a large one is never in memory as a whole. It can be read more than once. */
@@ -11,7 +12,7 @@ export type PointPages = () => AsyncIterable<readonly Point[]> | Iterable<readon
 const PIECE = 500
 
 /**
- * A line of JSON with a result, which is what `JSON.stringify` would write.
+ * A line of JSON with a result.
  * @param pages replaces the points of the summary.
  * @param around puts the summary into the value to write.
  */
@@ -28,7 +29,7 @@ export function jsonPieces(
       yield head
       let comma = ''
       for await (const page of pages()) {
-        yield comma + JSON.stringify(page).slice(1, -1)
+        yield comma + JSON.stringify(page.map((point) => withReportedTokens(point, summary))).slice(1, -1)
         comma = ','
       }
       yield `${tail}\n`

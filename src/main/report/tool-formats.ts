@@ -1,6 +1,7 @@
-import { ANSWER_FIGURES, answerFigure } from '../../shared/charts/answer-charts.ts'
+import { ANSWER_FIGURES } from '../../shared/charts/answer-charts.ts'
 import { msg } from '../../shared/messages/en/results.ts'
 import { AppError } from '../../shared/errors.ts'
+import { reportedTokens, SILENCE } from '../../shared/results/counting/totals/answer-points.ts'
 import { Histogram } from '../../shared/results/histogram.ts'
 import type { Point, StepPoint, Summary } from '../../shared/results/summary.ts'
 import { responsesIn } from '../../shared/results/counting/series/second-counts.ts'
@@ -41,7 +42,8 @@ export function csvOf({
   points,
   scenarios = [],
   monitoring,
-}: Pick<Summary, 'points' | 'scenarios' | 'monitoring'>): string {
+  stream,
+}: Pick<Summary, 'points' | 'scenarios' | 'monitoring' | 'stream'>): string {
   const series = monitoring?.series ?? []
   const ofHeld = points.some(({ held }) => held !== undefined) ? (['open', 'lost', 'messages'] as const) : []
   const ofAnswers = points.some(({ answers }) => answers !== undefined) ? ANSWER_FIGURES : []
@@ -58,13 +60,14 @@ export function csvOf({
     // A point without a request count has one request per iteration.
     const whole = { ...point, requests: point.requests ?? point.started }
     const parts = scenarios.flatMap((_, i) => OF_SCENARIO.map((column) => point.steps?.[i]?.[column]))
+    const answers = reportedTokens(point.answers ?? SILENCE, stream)
     return [
       ...COLUMNS.map((column) => whole[column]),
       ...parts,
       responsesIn(point),
       ...series.map((_, i) => point.monitored?.[i]),
       ...ofHeld.map((name) => point.held?.[name] ?? 0),
-      ...ofAnswers.map((name) => answerFigure(point.answers, name)),
+      ...ofAnswers.map((name) => answers[name]),
     ]
       .map((value) => value ?? '')
       .join(',')

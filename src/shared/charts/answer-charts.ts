@@ -1,5 +1,6 @@
 import type { answerText } from '../locales/answers.ts'
 import type { Words } from '../locales/words.ts'
+import { SILENCE } from '../results/counting/totals/answer-points.ts'
 import type { AnswerPoint, StreamResult } from '../results/summary.ts'
 import type { MonitoredPoint } from '../results/views/monitored.ts'
 import type { SeriesChart } from './series-charts.ts'
@@ -52,7 +53,7 @@ export function asAnswerLines(atMs: number, answers: AnswerPoint | undefined): M
 }
 
 export function answerFigure(answers: AnswerPoint | undefined, figure: Figure): number | null {
-  return answers?.[figure] ?? (figure === 'tokens' || figure === 'promptTokens' ? 0 : null)
+  return (answers ?? SILENCE)[figure]
 }
 
 /** Restores the answers of a second from its columns; undefined if it had none. */

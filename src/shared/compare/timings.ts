@@ -106,7 +106,7 @@ export function matchAnswers(
     return { ...kind, measured: all }
   }
   const have = (name: keyof StreamResult): boolean => streams.every((stream) => stream?.[name] !== undefined)
-  // For a result of an earlier release without counts of tokens, the pieces of an answer stand for them.
+  // Without counts of tokens, the pieces of an answer stand for them.
   const needsPieces = !have('tokensPerSecond') && !have('tokenGap') && !parts.some(({ stream }) => stream?.held)
   return [
     matched('firstText', ({ firstText }) => firstText),

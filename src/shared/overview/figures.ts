@@ -5,7 +5,18 @@ import type { RunFacts } from './run-facts.ts'
 import { isBelowTarget } from './verdict.ts'
 
 export interface KeyFigure {
-  key: 'users' | 'held' | 'transactions' | 'rate' | 'time' | 'errors' | 'firstText' | 'speed' | 'tokens' | 'goodput'
+  key:
+    | 'users'
+    | 'held'
+    | 'transactions'
+    | 'rate'
+    | 'time'
+    | 'errors'
+    | 'firstText'
+    | 'textGap'
+    | 'speed'
+    | 'tokens'
+    | 'goodput'
   label: string
   value: string
   /** What the value means, or what to compare it with. May be empty. */
@@ -33,16 +44,17 @@ export function keyFigures(facts: RunFacts, words: OverviewWords): KeyFigure[] {
   ]
 }
 
-/** What the tester of a language model asks first. Empty for other runs. The goodput is always that of the whole run. */
+/** What the tester of a language model asks first. Empty for other runs. Goodput and single gaps are those of the whole run. */
 export function answerFigures({ shown: { answers }, totals }: RunFacts, words: OverviewWords): KeyFigure[] {
   if (answers === undefined) return []
   const { firstTextP50, firstTextP95, tokenGapP50, speedP50, tokenRate, promptTokenRate } = answers
   const { goodput, shownPer } = totals
   const tokens = (value: number | null): string => `${rateNumber(value)} ${words('answers.unit')}`
-  const named = (name: 'firstText' | 'speed', stat: string): string =>
+  const named = (name: 'firstText' | 'textGap' | 'speed', stat: string): string =>
     words('answers.withStat', { name: words(`answers.${name}`), stat })
-  const [gap, hasUsage] = [latency(tokenGapP50), tokenRate !== null || speedP50 !== null]
-  // Results of earlier releases have a speed, but lack what they have not measured.
+  // Results of earlier releases have a speed, but no rate.
+  const hasUsage = tokenRate !== null || speedP50 !== null
+  const textGap = totals.answers?.textGapP50 ?? null
   const figures: (KeyFigure | false)[] = [
     {
       key: 'firstText',
@@ -50,12 +62,19 @@ export function answerFigures({ shown: { answers }, totals }: RunFacts, words: O
       value: latency(firstTextP95),
       note: words('answers.median', { value: latency(firstTextP50) }),
     },
-    {
+    hasUsage && {
       key: 'speed',
       label: named('speed', 'p50'),
-      value: hasUsage ? tokens(speedP50) : rateNumber(null),
-      note: !hasUsage ? words('answers.noUsage') : tokenGapP50 === null ? '' : words('answers.gapNote', { gap }),
+      value: tokens(speedP50),
+      note: tokenGapP50 === null ? '' : words('answers.gapNote', { gap: latency(tokenGapP50) }),
     },
+    !hasUsage &&
+      textGap !== null && {
+        key: 'textGap',
+        label: named('textGap', 'p50'),
+        value: latency(textGap),
+        note: words('answers.noUsage'),
+      },
     tokenRate !== null && {
       key: 'tokens',
       label: words('answers.tokenRate'),

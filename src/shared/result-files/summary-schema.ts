@@ -68,8 +68,8 @@ export const metricPointsSchema: z.ZodType = z
   .max(100)
 export const heldPointSchema: z.ZodType = z.looseObject({ open: count, lost: count, messages: count })
 export const answerPointSchema: z.ZodType = z.looseObject({
-  tokens: count,
-  promptTokens: count,
+  tokens: count.nullable(),
+  promptTokens: count.nullable(),
   firstTextP50: ms,
   firstTextP95: ms,
   tokenGapP50: ms,

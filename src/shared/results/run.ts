@@ -240,6 +240,8 @@ export interface RunTotals {
 export interface AnswerFigures extends Omit<AnswerPoint, 'tokens' | 'promptTokens'> {
   tokenRate: number | null
   promptTokenRate: number | null
+  /** The median wait between two events with text, ms. Only a whole run has it. */
+  textGapP50?: number | null
 }
 
 /** How much a node has received of the large files that it lacked, bytes. */

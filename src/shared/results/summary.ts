@@ -43,10 +43,13 @@ export type TokenLength = Record<'min' | 'p50' | 'mean' | 'p95' | 'max', number>
 
 /** The answers of language models in one second. Times are in ms, and null if none was measured in it. */
 export interface AnswerPoint {
-  /** Generated tokens that arrived: one for each event with text, and the others of an answer with its usage. */
-  tokens: number
+  /**
+   * Generated tokens that arrived: one for each event with text, and the others of an answer with its usage. Only the end of
+   * the run shows that no usage comes, so both counts become null when a result is written (`withReportedTokens`).
+   */
+  tokens: number | null
   /** Those of the answers that ended. The same applies to `tokenGap` and the speed, in tokens per second. */
-  promptTokens: number
+  promptTokens: number | null
   firstTextP50: number | null
   firstTextP95: number | null
   tokenGapP50: number | null

@@ -124,7 +124,7 @@ export function answerPartTable(source: TableSource, { words }: Reader): Table {
       [words('held.name'), ({ name }) => ({ text: name })],
       ['TTFT p50', ({ firstText }) => timeCell(firstText!.p50)],
       ['TTFT p95', ({ firstText }) => timeCell(firstText!.p95)],
-      ['ITL p95', ({ tokenGap }) => timeCell(tokenGap?.p95 ?? null)],
+      parts.some(({ tokenGap }) => tokenGap) && ['ITL p95', ({ tokenGap }) => timeCell(tokenGap?.p95 ?? null)],
       hasTokens && [words('answerParts.speed'), ({ tokensPerSecond }) => numberCell(tokensPerSecond?.p50)],
       hasTokens && [words('answerParts.rate'), ({ tokenRate }) => numberCell(tokenRate)],
       hasTokens && [words('answerParts.prompt'), ({ promptLength }) => numberCell(promptLength?.mean)],

@@ -4,8 +4,10 @@ import { overviewIn } from '../../../src/main/cli/output/overview-rows.ts'
 import { exportRun } from '../../../src/main/report/exports.ts'
 import { packSeconds } from '../../../src/renderer/src/stores/packed-seconds.ts'
 import { RunAggregate } from '../../../src/shared/results/counting/aggregate.ts'
+import { withReportedTokens } from '../../../src/shared/results/counting/totals/answer-points.ts'
 import { StreamTotal } from '../../../src/shared/results/counting/totals/stream-total.ts'
 import { mergeSeconds } from '../../../src/shared/results/scenarios/merged-second.ts'
+import type { Summary } from '../../../src/shared/results/summary.ts'
 import { resultsSoFar, summarize } from '../../../src/shared/results/verdict/summarize.ts'
 import { newRun, viewWithoutResults } from '../../../src/shared/results/views/run-view.ts'
 import { compileLoad } from '../../../src/shared/task/load/load.ts'
@@ -23,11 +25,12 @@ function answering(firstMs: (number | null)[], hasUsage = true): RunAggregate {
       new StreamTotal(),
     ]
     const usage = hasUsage
-      ? { tokens: 40, promptTokens: 8, tokensPerSecond: 50 }
-      : { tokens: null, promptTokens: null, tokensPerSecond: null }
+      ? { tokens: 40, promptTokens: 8, tokenGap: 20, tokensPerSecond: 50 }
+      : { tokens: null, promptTokens: null, tokenGap: null, tokensPerSecond: null }
     if (firstText !== null) {
-      stream.recordText(true, firstText, 1)
-      stream.recordAnswer({ firstText, tokenGap: 20, textGap: 20, cachedTokens: null, ...usage }, 1)
+      stream.recordText(true, firstText)
+      stream.recordText(false, 20)
+      stream.recordAnswer({ firstText, textGap: 20, cachedTokens: null, ...usage }, 2)
     }
     aggregate.add('a', { ...made, tally: { ...made.tally, stream: stream.encode() } })
     aggregate.closeSecond(second)
@@ -55,11 +58,30 @@ test('the first screen has the first token, the speed, the output of the server 
   expect(figuresOf(summaryOf([null]))).toEqual([])
 })
 
-test('without a usage, the time between tokens takes the place of the speed, and no tokens are shown', async () => {
+test('without a usage, the gap between events takes the place of the speed, and no tokens are shown', async () => {
   const summary = summaryOf([60, 60], false)
-  expect(figuresOf(summary).slice(1, -1)).toEqual(['Between tokens (ITL), p50: 20.0 ms'])
+  expect(figuresOf(summary).slice(1, -1)).toEqual(['Single gaps in the text, p50: 20.0 ms'])
   const html = await exportRun('html', { summary, spec: null, baseline: null }, { language: 'en', now: 0, zone: 'UTC' })
-  expect([...html.matchAll(/id="clip-(answers-\d)"/g)].map(([, id]) => id)).toEqual(['answers-0', 'answers-2'])
+  expect([...html.matchAll(/id="clip-(answers-\d)"/g)].map(([, id]) => id)).toEqual(['answers-0'])
+})
+
+test('without a usage, the seconds have no tokens in CSV and JSON, like the totals', async () => {
+  const summary = summaryOf([60, null], false)
+  const written = (format: 'csv' | 'json') =>
+    exportRun(format, { summary, spec: null, baseline: null }, { language: 'en', now: 0, zone: 'UTC' })
+  const rows = (await written('csv')).trim().split('\n')
+  expect(rows.slice(1).map((line) => line.split(',').slice(-7).join())).toEqual(['60,60,,,,,', ',,,,,,'])
+  const { stream, points } = JSON.parse(await written('json')) as Summary
+  expect(stream).not.toHaveProperty('tokens')
+  expect(points[0]!.answers).toMatchObject({ firstTextP50: 60, tokens: null, promptTokens: null })
+})
+
+test('a step without a usage has no tokens in its seconds, although another step has', () => {
+  const [counted, uncounted] = [summaryOf([60]), summaryOf([60], false)]
+  const steps = [counted, uncounted].map(({ steps, stream }) => ({ ...steps[0]!, stream }))
+  const point = { ...counted.points[0]!, steps: [counted.points[0]!, uncounted.points[0]!] }
+  const written = withReportedTokens(point, { ...counted, steps })
+  expect([written, ...written.steps!].map(({ answers }) => answers!.tokens)).toEqual([40, 40, null])
 })
 
 test('a live run has the figures of its last seconds, also for Prometheus, and keeps them while the model is silent', () => {

@@ -215,9 +215,11 @@ export class LiveView {
     }
     const { firstTextP95, tokenGapP95, tokenRate, speedP50 } = answers
     const rates = { all: rateNumber(tokenRate), each: rateNumber(speedP50) }
+    const firstText = `TTFT p95 ${latency(firstTextP95)}`
+    if (tokenRate === null) return [line('model', firstText, 'firstTextP95')]
     return [
-      line('model', `TTFT p95 ${latency(firstTextP95)}  ITL p95 ${latency(tokenGapP95)}`, 'firstTextP95'),
-      ...(tokenRate === null ? [] : [line('tokens', word('tokenRates', rates), 'tokens')]),
+      line('model', `${firstText}  ITL p95 ${latency(tokenGapP95)}`, 'firstTextP95'),
+      line('tokens', word('tokenRates', rates), 'tokens'),
     ]
   }
 

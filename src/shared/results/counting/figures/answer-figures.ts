@@ -1,13 +1,13 @@
 import { roundedRate } from '../../../format.ts'
 import type { RunTotals } from '../../run.ts'
 import type { StreamResult } from '../../summary.ts'
-import { answersOfPoint, withAnswers } from '../totals/answer-points.ts'
+import { answersOfPoint, SILENCE, withAnswers } from '../totals/answer-points.ts'
 import type { MergedSecond } from '../totals/open-second.ts'
 import type { StreamTotal } from '../totals/stream-total.ts'
 
 export function answersOfRun(stream: StreamResult | null | undefined): Pick<RunTotals, 'answers'> {
   if (stream?.firstText === undefined) return {}
-  const { firstText, tokenGap, tokensPerSecond, tokenRate = null, promptTokenRate = null } = stream
+  const { firstText, tokenGap, textGap, tokensPerSecond, tokenRate = null, promptTokenRate = null } = stream
   return {
     answers: {
       firstTextP50: firstText.p50,
@@ -17,18 +17,9 @@ export function answersOfRun(stream: StreamResult | null | undefined): Pick<RunT
       speedP50: tokensPerSecond?.p50 ?? null,
       tokenRate,
       promptTokenRate,
+      ...(textGap && { textGapP50: textGap.p50 }),
     },
   }
-}
-
-const SILENCE = {
-  tokens: 0,
-  promptTokens: 0,
-  firstTextP50: null,
-  firstTextP95: null,
-  tokenGapP50: null,
-  tokenGapP95: null,
-  speedP50: null,
 }
 
 /** The answers of the last seconds. @param ofRun keeps the figures in place while the model is silent. */
@@ -39,8 +30,8 @@ export function answersOfSeconds(
   const total = seconds.map(({ stream }) => stream).reduce(withAnswers, undefined)
   if (total === undefined && ofRun?.arrivedTokens == null) return {}
   const { tokens, promptTokens, ...times } = answersOfPoint(total).answers ?? SILENCE
-  const rateOf = (count: number, name: 'tokens' | 'promptTokens'): number | null =>
-    (total?.[name] ?? ofRun?.[name]) == null ? null : roundedRate(count / seconds.length)
+  const rateOf = (count: number | null, name: 'tokens' | 'promptTokens'): number | null =>
+    count === null || (total?.[name] ?? ofRun?.[name]) == null ? null : roundedRate(count / seconds.length)
   return {
     answers: { ...times, tokenRate: rateOf(tokens, 'tokens'), promptTokenRate: rateOf(promptTokens, 'promptTokens') },
   }

@@ -1,9 +1,20 @@
 import type { StreamTally } from '../../sample.ts'
-import type { Point } from '../../summary.ts'
+import type { AnswerPoint, Point, StreamResult, Summary } from '../../summary.ts'
 import { readStream, StreamTotal } from './stream-total.ts'
 import { shownMs } from './time-figures.ts'
 
 const NO_TIMES = new Uint8Array(0)
+
+/** A second in which the model has sent nothing. */
+export const SILENCE: AnswerPoint = {
+  tokens: 0,
+  promptTokens: 0,
+  firstTextP50: null,
+  firstTextP95: null,
+  tokenGapP50: null,
+  tokenGapP95: null,
+  speedP50: null,
+}
 
 /** Adds what a point needs of the tally of a language model. Other streams leave the total as it is. */
 export function withAnswers(total: StreamTotal | undefined, tally: StreamTally | undefined): StreamTotal | undefined {
@@ -29,5 +40,23 @@ export function answersOfPoint(total: StreamTotal | undefined): Pick<Point, 'ans
       tokenGapP95: shownMs(tokenGap, 95),
       speedP50: shownMs(tokensPerSecond, 50),
     },
+  }
+}
+
+/** A second of a result, without the counts of tokens that the totals of its run, step or scenario lack. */
+export function withReportedTokens(point: Point, result: Pick<Summary, 'stream' | 'steps' | 'scenarios'>): Point {
+  if (point.answers === undefined) return point
+  const parts = result.scenarios ?? result.steps
+  const steps = point.steps?.map((step, i) =>
+    step.answers === undefined ? step : { ...step, answers: reportedTokens(step.answers, parts[i]?.stream) },
+  )
+  return { ...point, answers: reportedTokens(point.answers, result.stream), ...(steps && { steps }) }
+}
+
+export function reportedTokens(answers: AnswerPoint, whole: StreamResult | undefined): AnswerPoint {
+  return {
+    ...answers,
+    ...(whole?.tokens === undefined && { tokens: null }),
+    ...(whole?.promptTokens === undefined && { promptTokens: null }),
   }
 }
