@@ -330,7 +330,8 @@ export const BY_WARNING: Record<string, Row> = {
     task: {
       request: undefined,
       load: { connections: 1, requests: 2 },
-      steps: [{ request: { url: 'URL' }, cleanup: true, onFailure: 'continue' }],
+      steps: [{ name: 'delete', request: { url: 'URL' }, cleanup: true, onFailure: 'continue' }],
+      thresholds: ['delete: errors<=100%'],
     },
     says: /Cleanup steps failed or could not run \(2\)/,
   },

@@ -28,9 +28,9 @@ async function store() {
   return { url, items, counts, steps }
 }
 
-function stampede(command: 'run' | 'try', task: object) {
+function stampede(command: 'run' | 'try' | 'capacity', task: object, ...flags: string[]) {
   writeFileSync(join(folder.path, 'task.yaml'), JSON.stringify({ load: { users: 5, iterations: 60 }, ...task }))
-  return startCli([command, 'task.yaml', ...(command === 'run' ? ['--json', '--allow-saturated'] : [])], {
+  return startCli([command, 'task.yaml', ...(command === 'run' ? ['--json', '--allow-saturated'] : flags)], {
     dataDir: join(folder.path, 'data'),
     cwd: folder.path,
     env: { NODE_OPTIONS: WITHOUT_NAME_SERVER },
@@ -62,6 +62,17 @@ test('a stop cleans up in each scenario, and the result counts what has failed',
   const summary = summaryOf(await ended)
   expect([items.size, counts.deletes, summary.requests.missedCleanups]).toEqual([0, 4, 4])
   expect(JSON.stringify(summary)).toContain('records may be left')
+})
+
+test('a search that is stopped cleans up, and says what has failed', async () => {
+  const { url, items, counts, steps } = await store()
+  const unlock = { name: 'unlock', request: { method: 'DELETE', url: `${url}locked` }, cleanup: true }
+  const task = { load: { users: 1, duration: '1m' }, steps: [...steps({ thinkTime: '1m' }), unlock] }
+  const { child, ended } = stampede('capacity', task, '--by', 'users', '--ceiling', '2', '-l', 'p95<1s')
+  await expect.poll(() => counts.reads, { timeout: 60_000 }).toBeGreaterThan(0)
+  child.kill('SIGINT')
+  expect((await ended).stdout).toContain(`Cleanup steps failed or could not run (${counts.created})`)
+  expect(items.size).toBe(0)
 })
 
 test('try takes every branch, and does not call a task passed without naming what it has left out', async () => {

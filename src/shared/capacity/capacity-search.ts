@@ -3,6 +3,7 @@ import { msg } from '../messages/en/capacity.ts'
 import type { Message } from '../messages/message.ts'
 import type { CapacityHold, CapacityProgress, CapacityView, OwnLimit } from '../results/capacity.ts'
 import type { Summary } from '../results/summary.ts'
+import { missedCleanups } from '../results/verdict/user-warnings.ts'
 import { causeOfLoad, endedWithoutResponse } from '../results/outcome.ts'
 import { levelDetails, limitLevels } from '../results/views/limit-tables.ts'
 import { isClosed } from '../task/load/load.ts'
@@ -133,6 +134,8 @@ export class CapacitySearch {
     const whole = await this.#parts.load.end().catch(() => null)
     if (whole !== null) {
       if (hasFailedTeardown(whole)) this.#note(sentenceOf(whole))
+      const leftBehind = missedCleanups({ results: whole })
+      if (leftBehind !== null) this.#note(leftBehind)
       this.#view = { ...this.#view, total: totalOf(whole) }
       await this.#parts.save(this.#ended(end))
     }

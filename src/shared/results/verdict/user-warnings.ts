@@ -66,7 +66,7 @@ export function failedLogouts({ spec, results: { steps } }: Ended): Message | nu
     : msg('leave.failed', { name: step.name, n: count(step.failed), users: count(step.requests) })
 }
 
-export function missedCleanups({ results: { requests } }: Ended): Message | null {
+export function missedCleanups({ results: { requests } }: Pick<Ended, 'results'>): Message | null {
   return requests.missedCleanups === undefined ? null : msg('cleanup.missed', { n: count(requests.missedCleanups) })
 }
 
