@@ -167,6 +167,7 @@ const LAYERS: Record<string, string[]> = {
     'curl',
     'jmeter',
     'openapi',
+    'chains',
     'postman',
     'insomnia',
     'taurus',

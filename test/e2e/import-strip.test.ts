@@ -3,6 +3,7 @@ import { stage } from '../main/imports/jmeter/code-plans.ts'
 import { element, group, plan } from '../main/imports/jmeter/plan-text.ts'
 import { get } from '../main/imports/jmeter/thread-elements.ts'
 import { serve } from '../support/answering-server.ts'
+import { ACCOUNT, describedShop } from '../support/described-shop.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
@@ -132,4 +133,26 @@ test('a write to a made-up id is sent only after the id is given', async () => {
   await page.getByTestId('run-button').click()
   const sent = () => [...new Set(seen.map(({ method, path }) => `${method} ${path}`))].toSorted()
   await expect.poll(sent, TIMEOUT).toEqual(['DELETE /users/77', 'GET /users/77', 'PUT /users/77'])
+})
+
+test('a description becomes chains, which a trial with an account proves', async () => {
+  const shop = await describedShop()
+  const before = shop.records()
+  const page = await openWith({ 'shop.json': shop.document() })
+  const strip = page.getByTestId('import-strip')
+  expect(await strip.innerText()).toContain('not tried on the server')
+  expect(shop.seen).toEqual([])
+  await page.getByTestId('try-chains').click()
+  await page.getByLabel('User name').fill(ACCOUNT.name)
+  await page.getByLabel('Password').fill('wrong')
+  await page.getByTestId('chains-try').click()
+  await page.getByTestId('chains-trial').getByText('has failed: 401').waitFor(TIMEOUT)
+  expect(await violations(page)).toEqual([])
+  await page.getByLabel('Password').fill(ACCOUNT.password)
+  await page.getByTestId('chains-try').click()
+  await strip.getByText('Only in the enterprise plan').waitFor(TIMEOUT)
+  expect(shop.records()).toEqual(before)
+  shop.seen.length = 0
+  await page.getByTestId('run-button').click()
+  await expect.poll(() => shop.seen.some(({ headers }) => headers.authorization !== undefined), TIMEOUT).toBe(true)
 })

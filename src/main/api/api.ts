@@ -40,7 +40,7 @@ export function createApi(parts: ApiParts): { api: Api; runner: Runner } {
     ...settingsCommands(parts),
     ...environmentCommands(parts.environmentStore),
     ...monitorCommands(parts, admit),
-    ...importCommands(parts),
+    ...importCommands(parts, admit),
     ...recordCommands(parts, admit, (): Api => all),
     ...WITHOUT_PROJECT,
     'project.save': (input) => all['task.update'](input),

@@ -251,32 +251,8 @@ export const inputSchemas = {
   'cluster.join': () => z.strictObject({ code: z.string() }),
   'cluster.leave': () => empty,
   'cluster.elections': () => empty,
-  'import.parse': () =>
-    z.strictObject({
-      format: z.enum([...IMPORT_FORMATS, 'auto']),
-      text: z.string().max(MAX_IMPORT),
-      server: z.string().max(2000).optional(),
-      select: z.array(z.string().max(2000)).max(MAX_SELECTED).optional(),
-      thinkTime: z.boolean().optional(),
-      environments: z.array(z.string().max(MAX_ENVIRONMENT)).max(20).optional(),
-      environment: z.string().max(200).optional(),
-      dataFiles: z
-        .array(
-          z.strictObject({
-            name: z.string().max(1000),
-            text: z.string().max(MAX_OF_DATA_FILE),
-            base64: z.string().max(MAX_BASE64_OF_DATA_FILE).optional(),
-          }),
-        )
-        .max(20)
-        .optional(),
-      path: z.string().max(MAX_URL).optional(),
-      files: z
-        .array(z.strictObject({ path: z.string().max(1000), base64: z.string().max(MAX_IMPORT).optional() }))
-        .max(MAX_GIVEN_FILES)
-        .optional(),
-      collection: z.string().max(MAX_URL).optional(),
-    }),
+  'import.parse': importInput,
+  'import.try': importInput,
   'import.script': () =>
     z.strictObject({
       script: z.strictObject({
@@ -486,4 +462,40 @@ const ERROR = {
       },
     },
   },
+}
+
+function importInput() {
+  return z.strictObject({
+    format: z.enum([...IMPORT_FORMATS, 'auto']),
+    text: z.string().max(MAX_IMPORT),
+    server: z.string().max(2000).optional(),
+    select: z.array(z.string().max(2000)).max(MAX_SELECTED).optional(),
+    thinkTime: z.boolean().optional(),
+    environments: z.array(z.string().max(MAX_ENVIRONMENT)).max(20).optional(),
+    environment: z.string().max(200).optional(),
+    dataFiles: z
+      .array(
+        z.strictObject({
+          name: z.string().max(1000),
+          text: z.string().max(MAX_OF_DATA_FILE),
+          base64: z.string().max(MAX_BASE64_OF_DATA_FILE).optional(),
+        }),
+      )
+      .max(20)
+      .optional(),
+    path: z.string().max(MAX_URL).optional(),
+    files: z
+      .array(z.strictObject({ path: z.string().max(1000), base64: z.string().max(MAX_IMPORT).optional() }))
+      .max(MAX_GIVEN_FILES)
+      .optional(),
+    collection: z.string().max(MAX_URL).optional(),
+    chains: z
+      .strictObject({
+        headers: z.record(z.string().max(200), z.string().max(20_000)).optional(),
+        account: z.strictObject({ name: z.string().min(1).max(1000), password: z.string().max(1000) }).optional(),
+        login: z.string().max(MAX_URL).optional(),
+        insecure: z.boolean().optional(),
+      })
+      .optional(),
+  })
 }

@@ -8,7 +8,7 @@ import type {
   CapacityInput,
   Input,
   ConnectionStep,
-  ImportInput,
+  TrialInput,
   Imported,
   TryResult,
   ExportFormat,
@@ -79,7 +79,7 @@ export interface ApiParts {
   /** @param givers the scenarios that fill the queues of the task. */
   tryOnce: (task: PreparedTask, allowedNow?: readonly string[], givers?: readonly TaskSpec[]) => Promise<TryResult>
   probeMonitor: (monitor: MonitorSpec) => Promise<Reading>
-  importText: (input: ImportInput) => Promise<Imported>
+  importText: (input: TrialInput) => Promise<Imported>
   /** Throws `bad-input` with the places of errors in the script. */
   importScript: (script: ScriptSpec, path?: string) => Promise<Imported>
   /** The task of the options that were last read from a script. Executes nothing. Null if they cannot be used. */

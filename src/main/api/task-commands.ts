@@ -22,6 +22,7 @@ import type { TaskStore } from '../backend/task-store.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import { EarlierSecrets } from './earlier-secrets.ts'
 import type { Stops } from './stops.ts'
+import { reachedHosts } from '../../shared/task/running/route.ts'
 import { savedTask } from '../../shared/task/running/saved-task.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import { loadChangeOf } from '../../shared/task/schema/load-change.ts'
@@ -296,24 +297,36 @@ export function invalidTask(problems: readonly Problem[]): AppError {
 
 type ImportCommand = Extract<keyof Api, `import.${string}`>
 
-/** Commands that convert the files of other tools into tasks. */
-export function importCommands({
-  tasks,
-  importText,
-  importScript,
-  formerTask,
-  knownEnvironments,
-  environmentStore,
-  barsCode,
-}: Pick<
-  ApiParts,
-  'tasks' | 'knownEnvironments' | 'environmentStore' | 'importText' | 'importScript' | 'formerTask' | 'barsCode'
->): Pick<Api, ImportCommand> {
+/**
+ * Commands that convert the files of other tools into tasks.
+ * @param admit throws unless the user may send requests to the hosts of a task.
+ */
+export function importCommands(
+  {
+    tasks,
+    importText,
+    importScript,
+    formerTask,
+    knownEnvironments,
+    environmentStore,
+    barsCode,
+  }: Pick<
+    ApiParts,
+    'tasks' | 'knownEnvironments' | 'environmentStore' | 'importText' | 'importScript' | 'formerTask' | 'barsCode'
+  >,
+  admit: (spec: TaskSpec) => Promise<void>,
+): Pick<Api, ImportCommand> {
   return {
     'import.parse': async (input) => {
       // A task file can use variables that only an environment has.
       const known = { ownEnvironments: await knownEnvironments() }
       return importText({ ...input, ...known })
+    },
+    'import.try': async (input) => {
+      const asked = { ...input, format: 'openapi' as const, chains: input.chains ?? {} }
+      const { spec } = await importText(asked)
+      await admit(spec)
+      return importText({ ...asked, triedHosts: reachedHosts(spec).map(({ host }) => host) })
     },
     'import.script': async ({ script, id, path, environment }) => {
       const task = id === undefined ? null : await existing(tasks, id)

@@ -338,11 +338,19 @@ function addImport(program: Command, _entries: Entries, done: (code: number) => 
       'value of a variable in the file, a file with an exported environment, or the name of an environment in the file; repeatable',
       collect,
     )
-    .option('--csv <file>', 'Postman: data file (CSV or JSON) whose columns are variables', collect)
+    .option(
+      '--csv <file>',
+      'Postman: data file (CSV or JSON) whose columns are variables. OpenAPI: the accounts',
+      collect,
+    )
     .option('--config <file>', 'Artillery: config file for the script')
     .option('--select <request>', 'import only these requests, e.g. "GET /orders/*"; repeatable', collect)
     .option('--drop <name>', 'save the task without this gap, which would refuse its runs; repeatable', collect)
     .option('--no-think-time', 'leave out the pauses of a recording')
+    .option('--try', 'OpenAPI: try the chains on the server, which creates, changes and deletes records of its own')
+    .option('--single', 'OpenAPI: single requests in random order, instead of chains')
+    .option('-H, --header <"Name: value">', 'OpenAPI: a header for the download and all requests; repeatable', collect)
+    .option('--login <path>', 'OpenAPI: where to log in, if the description does not say')
     .option(
       '--correlate',
       'HAR: send the requests once more to find their dynamic values, and extract them in the task',
@@ -379,12 +387,12 @@ function addRecord(program: Command, _entries: Entries, done: (code: number) => 
 /** Flags for sending recorded requests once more. */
 function addReplayFlags(command: Command): Command {
   return command
-    .option('--user <name>', 'resend the requests as this user, which finds more dynamic values')
+    .option('--user <name>', 'log in as this user; for a recording, another user finds more dynamic values')
     .option('--password-env <variable>', "variable with this user's password (default: STAMPEDE_RECORD_PASSWORD)")
     .option('--password-file <file|->', "file with this user's password")
     .option('-k, --insecure', 'accept any certificate')
-    .option('--name <name>', 'name of the recorded task')
-    .option('--users <n>', 'give the recorded task this many virtual users, who log in once')
+    .option('--name <name>', 'name of the task')
+    .option('--users <n>', 'give the task this many virtual users, who log in once')
     .option('--ramp <time>', 'time in which they start (default: 30s)')
     .option('-d, --duration <time>', 'length of its runs (default with --users: three visits, at least 2m)')
     .option(

@@ -106,7 +106,11 @@ export const FORMATS: Readonly<Record<FileFormat, Format>> = {
     read: 'document',
     name: msg('import.openApi'),
     has: (top) => top['openapi'] !== undefined || top['swagger'] !== undefined,
-    parse: async (document, options) => (await import('./openapi/openapi.ts')).parseOpenApi(document, options),
+    parse: async (written, options) => {
+      const document = await (await import('./openapi/document.ts')).openDocument(written, options)
+      const chains = options.chains && (await (await import('./chains/chains.ts')).parseChains(document, options))
+      return chains ?? (await import('./openapi/openapi.ts')).parseOpenApi(document, options)
+    },
   },
   postman: {
     read: 'document',

@@ -31,7 +31,7 @@ const WITH_LOAD: ReadonlySet<ImportFormat> = new Set(['k6', 'jmeter', 'artillery
 /** What only the command line can provide. */
 export interface CommandLineOptions extends Pick<
   CollectionOptions,
-  'readPart' | 'readCode' | 'saveRows' | 'location' | 'environmentFile' | 'texts' | 'machine' | 'omitsKeys'
+  'readPart' | 'readCode' | 'saveRows' | 'location' | 'environmentFile' | 'texts' | 'machine' | 'omitsKeys' | 'line'
 > {
   /** Where on the disk the text is from, or the folder that was opened instead of a text. */
   place?: { path: string; isFolder: boolean; current?: string } | undefined
@@ -71,7 +71,7 @@ export async function importText(
   const known = formatOfDocument(document, early)
   const reader = FORMATS[known]
   if (reader.read === 'text') throw refusal(msg('import.notDocument'), msg('import.giveText'))
-  if (known === 'postman' && readData !== undefined) options.dataFiles = [await readData()]
+  if ((known === 'postman' || known === 'openapi') && readData !== undefined) options.dataFiles = [await readData()]
   // Only in an OpenAPI document can a server be chosen by a part of its name.
   return importedOf(known, await reader.parse(document, known === 'openapi' ? options : withBaseUrl(options)))
 }
@@ -143,6 +143,7 @@ function importedOf(
     servers,
     namedEnvironments,
     environment,
+    isTried,
   }: Found,
 ): Imported {
   const offered = Object.entries({ requests, chosen, servers, namedEnvironments }).flatMap(([name, list]) =>
@@ -159,11 +160,12 @@ function importedOf(
   return {
     format,
     spec: isRecorded ? withLeftOut({ ...spec, imported: { from: format, ...optional } }, notes.skipped) : spec,
-    ...(WITH_LOAD.has(format) ? { whole: true } : {}),
+    ...(WITH_LOAD.has(format) || isTried !== undefined ? { whole: true } : {}),
     taken: notes.taken,
     skipped: notes.skipped,
     ...Object.fromEntries(offered),
     ...(environment !== undefined && { environment }),
+    ...(isTried !== undefined && { isTried }),
   }
 }
 

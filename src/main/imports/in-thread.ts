@@ -1,6 +1,6 @@
 import { msg } from '../../shared/messages/en/imports.ts'
 import { Worker } from 'node:worker_threads'
-import type { Imported, ImportInput } from '../../shared/contract/contract.ts'
+import type { Imported, TrialInput } from '../../shared/contract/contract.ts'
 import { AppError } from '../../shared/errors.ts'
 import { refusal } from './common/notes.ts'
 
@@ -12,10 +12,16 @@ import { refusal } from './common/notes.ts'
 export type ThreadAnswer = { ok: true; imported: Imported } | { ok: false; error: ReturnType<AppError['toJSON']> }
 
 const LIMIT_MS = 60_000
+/** A trial ends by itself after this time, so that it can delete its records. */
+export const TRIAL_MS = 600_000
 const MAX_MEMORY_MIB = 1024
 
 /** Throws AppError `bad-input`. @param entry the entry file of the thread. */
-export async function importInThread(entry: URL, input: ImportInput, limitMs = LIMIT_MS): Promise<Imported> {
+export async function importInThread(
+  entry: URL,
+  input: TrialInput,
+  limitMs = input.triedHosts ? TRIAL_MS + 2 * LIMIT_MS : LIMIT_MS,
+): Promise<Imported> {
   const worker = new Worker(entry, { workerData: input, resourceLimits: { maxOldGenerationSizeMb: MAX_MEMORY_MIB } })
   let timer: NodeJS.Timeout | undefined
   try {

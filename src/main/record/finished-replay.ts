@@ -1,6 +1,6 @@
 import type { LoginOutcome } from '../../shared/contract/recording.ts'
 import type { TryStep } from '../../shared/contract/try-event.ts'
-import { withDataFiles } from '../../shared/imports/data-files.ts'
+import { ACCOUNTS_FILE, withDataFiles } from '../../shared/imports/data-files.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { fieldOwner } from '../../shared/task/expressions/field-names.ts'
 import { findHeader } from '../../shared/task/request/header-name.ts'
@@ -10,7 +10,7 @@ import { logInOnce, type LoggedInOnce } from '../../shared/task/upkeep/login-onc
 import { mayWrite, NO_REPLAY, type Reloads, type ReusedValue } from '../../shared/task/upkeep/login-values.ts'
 import { executeIterations } from '../engine/try/try-once.ts'
 import { problemOf } from './problem.ts'
-import { taskOf, USERS, type Correlated } from './recorded-task.ts'
+import { taskOf, type Correlated } from './recorded-task.ts'
 import { onlyWorkload } from '../../shared/task/workload.ts'
 
 /**
@@ -45,7 +45,7 @@ export async function replayFinished(
   let passed: Reloads | undefined
   try {
     const { spec, data } = taskOf(correlated, { accounts: correlated.users.slice(-1), insecure })
-    const withData = data === null ? spec : withDataFiles(spec, [{ name: USERS, text: data }])
+    const withData = data === null ? spec : withDataFiles(spec, [{ name: ACCOUNTS_FILE, text: data }])
     const recorded = requireTaskSpec({ ...withData, load: { users: 1, duration: '1m' } })
     const plain = logInOnce(recorded)
     if (plain?.task.steps!.some((step) => step.once === undefined && mayWrite(step)) !== true) return NO_REPLAY

@@ -32,6 +32,7 @@ import { proposedChecks, type Proposal } from './proposed-checks.ts'
 import { recordedEntries, recordedRequests, type RecordedRequest } from './traffic/recorded-request.ts'
 import { recordedResponses } from './recorded-responses.ts'
 import { isAsRecorded, isOtherWay, recordedRequest, refusalOf, type Step } from './traffic/recorded-step.ts'
+import { ACCOUNTS_FILE, OWN_ACCOUNTS } from '../../shared/imports/data-files.ts'
 import { OF_USERS, reviewOf, type Reviewed } from './review.ts'
 import { listedItems, withAnyAddress, type ListedItem } from './listed-items.ts'
 import { savedChecks, withMarks, type Saved } from './saved-texts.ts'
@@ -200,12 +201,6 @@ export interface RecordedTask extends Pick<
   responses: RecordedResponses
 }
 
-/** The data file with the per-user values. */
-export const USERS = 'users.csv'
-
-/** Each virtual user has its own account. At a rate, each iteration takes the next one. */
-const OWN_ACCOUNTS = { mode: 'user', reuse: true } as const
-
 /** Builds a task that repeats the visit with many users. */
 export function taskOf(correlated: Correlated, options: TaskOptions = {}): RecordedTask {
   const { accounts = [], thinkTime = true, insecure = false } = options
@@ -237,7 +232,9 @@ export function taskOf(correlated: Correlated, options: TaskOptions = {}): Recor
       load: { rate: 1, duration: '30s' },
       thresholds: ['errors < 1%'],
       ...(data && {
-        data: { users: { csv: USERS, ...OWN_ACCOUNTS, ...(data.secret.length > 0 && { secret: data.secret }) } },
+        data: {
+          users: { csv: ACCOUNTS_FILE, ...OWN_ACCOUNTS, ...(data.secret.length > 0 && { secret: data.secret }) },
+        },
       }),
       ...variablesOf(correlated, used, outline),
       ...(insecure ? { transport: { insecure } } : {}),

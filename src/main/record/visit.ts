@@ -1,7 +1,7 @@
 import type { RecordCorrelateInput } from '../../shared/contract/contract.ts'
 import type { RecordingView, ReviewDraft, ValueChoice } from '../../shared/contract/recording.ts'
 import { AppError } from '../../shared/errors.ts'
-import { withDataFiles } from '../../shared/imports/data-files.ts'
+import { ACCOUNTS_FILE, withDataFiles } from '../../shared/imports/data-files.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
 import { MAX_STEPS } from '../../shared/task/steps/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -22,7 +22,6 @@ import {
   readRecording,
   stepNeeds,
   taskOf,
-  USERS,
   type Correlated,
   type Recording,
 } from './recorded-task.ts'
@@ -254,7 +253,7 @@ export class Visit {
   /** The finished task with its data. Throws AppError `conflict` before the recording is ready. */
   task(): TaskSpec {
     const { spec, data } = this.#task()
-    return data === null ? spec : withDataFiles(spec, [{ name: USERS, text: data }])
+    return data === null ? spec : withDataFiles(spec, [{ name: ACCOUNTS_FILE, text: data }])
   }
 
   responses(): RecordedResponses {

@@ -190,6 +190,11 @@ export interface Api
   /** Converts text from another program to a task, and reports which parts were imported and which were not. */
   'import.parse'(input: ImportInput): Promise<Imported>
   /**
+   * Like `import.parse` with `chains`, but one user tries the chains of the OpenAPI document on its server. This creates,
+   * changes and deletes records.
+   */
+  'import.try'(input: ImportInput): Promise<Imported>
+  /**
    * Creates a task from a k6 script: executes its init code, and reads its options. The script can only import and open
    * the given modules and files.
    */
@@ -514,6 +519,22 @@ export interface ImportInput {
   files?: GivenFile[]
   /** Which of several collections in a folder. Without it, the import fails with a problem `collection` for each. */
   collection?: string
+  /** For OpenAPI: users who log in and go through the chains of each resource, instead of single requests at random. */
+  chains?: ChainsInput
+}
+
+/** An import that may try its chains on these hosts. Only the API adds them. */
+export type TrialInput = ImportInput & { triedHosts?: string[] }
+
+/** How the users of an OpenAPI document get in. */
+export interface ChainsInput {
+  /** For all requests. */
+  headers?: Record<string, string>
+  account?: { name: string; password: string }
+  /** The URL or path of a login that the document does not describe. */
+  login?: string
+  /** Accept any certificate. */
+  insecure?: boolean
 }
 
 export interface ScriptInput {
@@ -547,6 +568,8 @@ export interface Imported {
   servers?: string[]
   /** Names of environments in the file, see {@link ImportInput.environment}. */
   namedEnvironments?: string[]
+  /** Only if an OpenAPI document has become chains: whether they were tried on the server. */
+  isTried?: boolean
   /** Which of the environments in the folder of a collection was used. */
   environment?: string
 }

@@ -99,6 +99,9 @@ export interface SentRequest {
   binaryBytes?: number
 }
 
+/** The whole response to a single request, or why there is none. The names of the headers are in lower case. */
+export type Reply = { status: number; headers: [name: string, value: string][]; body: string } | { error: string }
+
 /** Result of one step. */
 export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {
   name: string

@@ -10,6 +10,11 @@ export interface FileBeside {
   base64?: string | undefined
 }
 
+/** The data file with the accounts of a recording or an import. */
+export const ACCOUNTS_FILE = 'users.csv'
+/** Each virtual user has its own account. At a rate, each iteration takes the next one. */
+export const OWN_ACCOUNTS = { mode: 'user', reuse: true } as const
+
 /** An import reads only this many characters of a data file, because a plan needs only the names of its columns. */
 export const MAX_OF_DATA_FILE: number = 2 ** 20
 /** As many characters of two bytes. */

@@ -15,12 +15,13 @@ const MISSING: readonly Reason[] = [
   'made-up-id',
 ]
 
-/** What an import left out: each gap first, then the other items in the order of the file, together by their reason. */
+/** What an import left out: each gap and each record that a trial has left first, then the other items in the order of the file, together by their reason. */
 export function notesByReason(
   skipped: readonly Skipped[],
   language: Language,
 ): { what: string; sentence: string; message: MessageData }[] {
-  const sorted = skipped.toSorted((a, b) => Number(b.gap !== undefined) - Number(a.gap !== undefined))
+  const isUrgent = ({ gap, sentence }: Skipped): boolean => gap !== undefined || hasReason(sentence, 'left-behind')
+  const sorted = skipped.toSorted((a, b) => Number(isUrgent(b)) - Number(isUrgent(a)))
   const groups = Map.groupBy(sorted, (one) =>
     one.gap !== undefined ? one : hasReason(one.sentence, ...MISSING) ? one.sentence.key : JSON.stringify(one.sentence),
   )

@@ -139,6 +139,19 @@ const KINDS: Record<Reason, ReasonKind> = {
   websocket: 'warning',
   'whole-run': 'verdict',
 
+  // Of the chains of an OpenAPI document.
+  elsewhere: 'note',
+  'ends-record': 'note',
+  failed: 'note',
+  'left-behind': 'warning',
+  'needs-failed': 'note',
+  'no-id': 'note',
+  'no-room': 'note',
+  'not-own': 'note',
+  'of-session': 'note',
+  'other-server': 'note',
+  untried: 'note',
+
   // Of collections.
   'as-written': 'note',
   'auth-challenge': 'warning',

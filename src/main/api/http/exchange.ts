@@ -49,6 +49,7 @@ const STATUS: Record<AppErrorCode, number> = {
 /** Higher body limits for commands that receive whole files: up to 32 Mi characters, or a run with all its points. */
 const MAX_BYTES_OF_COMMAND = new Map([
   ['import.parse', 2 ** 26],
+  ['import.try', 2 ** 26],
   ['run.import', 2 ** 28],
   ['record.read', 2 ** 27],
   ['proto.read', 2 ** 25],

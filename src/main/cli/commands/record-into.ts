@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { createInterface } from 'node:readline/promises'
 import { AppError } from '../../../shared/errors.ts'
-import { withDataFiles } from '../../../shared/imports/data-files.ts'
+import { ACCOUNTS_FILE, withDataFiles } from '../../../shared/imports/data-files.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined } from '../../../shared/records.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
@@ -18,7 +18,7 @@ import {
   type TransactionChoices,
 } from '../../../shared/task/upkeep/merge-types.ts'
 import { openSingleFile, type SingleFile } from '../../project/single-file.ts'
-import { USERS, type RecordedTask } from '../../record/recorded-task.ts'
+import type { RecordedTask } from '../../record/recorded-task.ts'
 import { unreadableFileReason } from '../../task-files/sources/named-files.ts'
 import { pad } from '../output/terminal.ts'
 
@@ -62,7 +62,7 @@ export async function recordInto(recording: RecordedTask, flags: Flags, writeDat
   // The file may have been edited during the visit.
   const file = await openSingleFile(flags.into)
   const { data, responses } = recording
-  const recorded = data === null ? recording.spec : withDataFiles(recording.spec, [{ name: USERS, text: data }])
+  const recorded = data === null ? recording.spec : withDataFiles(recording.spec, [{ name: ACCOUNTS_FILE, text: data }])
   let destination = destinationOf(flags)
   if (destination.as === 'version') {
     const changes = transactionChanges(file.spec, recorded, destination.scenario, responses)

@@ -1,6 +1,6 @@
 import { existsSync, openAsBlob } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
 import {
   canSave,
@@ -10,6 +10,7 @@ import {
   type Unproven,
 } from '../../../shared/contract/recording.ts'
 import { AppError } from '../../../shared/errors.ts'
+import { ACCOUNTS_FILE } from '../../../shared/imports/data-files.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
@@ -24,7 +25,7 @@ import { visitLength } from '../../../shared/task/workload/visit-length.ts'
 import { MAX_PAUSE_MS } from '../../imports/formats/har-entries.ts'
 import type { Credentials } from '../../record/traffic/credentials.ts'
 import type { RecordedTask } from '../../record/recorded-task.ts'
-import { readSecretFile, unreadableFileReason } from '../../task-files/sources/named-files.ts'
+import { accountOfFlags, writeAccounts, type AccountFlags } from '../input/account-flags.ts'
 import { planOfFlags, type PlanFlags } from '../input/plan-flags.ts'
 import { fit, pad } from '../output/terminal.ts'
 import type { IntoFlags } from './record-into.ts'
@@ -36,12 +37,8 @@ import { parseJson } from '../../../shared/json-text.ts'
 
 /** Commands that turn a recorded visit to a site into a task, including its dynamic values. */
 
-export interface ReplayFlags extends PlanFlags, IntoFlags {
+export interface ReplayFlags extends PlanFlags, IntoFlags, AccountFlags {
   output?: string
-  /** Name of another user, as whom the requests are sent again. */
-  user?: string
-  passwordEnv?: string
-  passwordFile?: string
   insecure?: boolean
   /** False leaves out the pauses between the requests. */
   thinkTime: boolean
@@ -54,8 +51,6 @@ export interface RecordFlags extends ReplayFlags {
   har?: string
 }
 
-const PASSWORD_VARIABLE = 'STAMPEDE_RECORD_PASSWORD'
-const USERS = 'users.csv'
 /** Maximum size of a recording, including its responses, in characters. */
 const MAX_OF_RECORDING = 2 ** 28
 
@@ -65,7 +60,7 @@ export async function record(given: string, flags: RecordFlags): Promise<number>
   if (!target.ok) throw new AppError('bad-input', target.message, { hint: target.hint })
   if (flags.har !== undefined) requireFree(flags.har)
   await requireUsable(flags)
-  const credentials = await otherUser(flags)
+  const credentials = await accountOfFlags(flags)
   const [{ findBrowser }, { openBrowser }, { MAX_REQUESTS }, { recordSite }] = await Promise.all([
     import('../../record/browser/find-browser.ts'),
     import('../../record/browser/open-browser.ts'),
@@ -103,7 +98,7 @@ export async function importRecording(source: string, flags: ReplayFlags): Promi
       },
     )
   await requireUsable(flags)
-  const credentials = await otherUser(flags)
+  const credentials = await accountOfFlags(flags)
   collectGarbageEarly()
   const file = await openAsBlob(source)
   const recording = parseJson(
@@ -160,10 +155,10 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   if (into !== undefined) {
     printReview(recorded)
     if (login !== undefined) printLogin(login)
-    await (await import('./record-into.ts')).recordInto(recorded, { ...flags, into }, writeUsers)
+    await (await import('./record-into.ts')).recordInto(recorded, { ...flags, into }, writeAccounts)
     return 0
   }
-  const users = await writeUsers(recorded.data, flags.output === undefined ? '.' : dirname(flags.output))
+  const users = await writeAccounts(recorded.data, flags.output === undefined ? '.' : dirname(flags.output))
   const task = taskYaml(withUsers(recorded.spec, users))
   if (flags.output === undefined) process.stdout.write(task)
   else await writeTaskFile(flags.output, task, 'Choose another name, e.g. -o other.yaml')
@@ -174,47 +169,8 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   return 0
 }
 
-/** Writes `users.csv` and returns its name. If that file exists, uses `users-2.csv` and so on instead. */
-async function writeUsers(content: string | null, folder: string): Promise<string | null> {
-  if (content === null) return null
-  for (let n = 1; ; n++) {
-    const name = n === 1 ? USERS : `users-${n}.csv`
-    const isWritten = await writeFile(join(folder, name), content, { flag: 'wx', mode: 0o600 }).then(
-      () => true,
-      (error: NodeJS.ErrnoException) => {
-        if (error.code === 'EEXIST') return false
-        throw new AppError('bad-input', `Cannot write ${name}: ${unreadableFileReason(error)}.`, { cause: error })
-      },
-    )
-    if (isWritten) return name
-  }
-}
-
 function withUsers(spec: RecordedTask['spec'], users: string | null): RecordedTask['spec'] {
   return users === null ? spec : { ...spec, data: { users: { ...spec.data!['users']!, csv: users } } }
-}
-
-async function otherUser({ user, passwordEnv, passwordFile }: ReplayFlags): Promise<Credentials | null> {
-  if (user === undefined) return null
-  if (passwordFile !== undefined) return { name: user, password: await readPassword(passwordFile) }
-  const variable = passwordEnv ?? PASSWORD_VARIABLE
-  const password = process.env[variable]
-  if (password !== undefined) return { name: user, password }
-  throw new AppError(
-    'bad-input',
-    `The password for ${user} is missing: the environment variable ${variable} is not set.`,
-    { hint: 'Set it, or name another with --password-env, or a file with --password-file.' },
-  )
-}
-
-async function readPassword(path: string): Promise<string> {
-  return readSecretFile(path).catch((cause: unknown) => {
-    if (cause instanceof AppError) throw cause
-    throw new AppError('bad-input', `Cannot read ${path}: ${unreadableFileReason(cause)}.`, {
-      hint: 'Check the path.',
-      cause,
-    })
-  })
 }
 
 function requireFree(file: string): void {
@@ -224,8 +180,8 @@ function requireFree(file: string): void {
 
 const ORIGINS: Record<ReviewItem['origin'], string> = {
   extracted: 'from the response of step',
-  user: `from ${USERS}`,
-  password: `from ${USERS}`,
+  user: `from ${ACCOUNTS_FILE}`,
+  password: `from ${ACCOUNTS_FILE}`,
   typed: 'text that was entered',
   time: 'time of the request',
   random: 'a new id each time',

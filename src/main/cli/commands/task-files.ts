@@ -14,7 +14,7 @@ import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
 import { topicOf } from '../../../shared/results/manual-links.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
-import { downloadSource, isFolderPath, isUrl, readSource } from '../../task-files/sources/import-source.ts'
+import { isFolderPath, isUrl, readSource } from '../../task-files/sources/import-source.ts'
 import { unusedData } from '../../task-files/sources/unused-values.ts'
 import {
   importedFrom,
@@ -28,16 +28,20 @@ import { msg } from '../../../shared/messages/en/start.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { linesForEditors } from '../output/editor-files.ts'
+import { exitCodeOfSignal } from '../output/exit-codes.ts'
 import { words } from '../output/words.ts'
+import { chainsOfFlags, download, finishedChains, sentHeaders, type ChainsFlags } from './import-chains.ts'
+import { stopOnSignal } from './signals.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
-export interface ImportFlags extends FileFlags {
+export interface ImportFlags extends FileFlags, ChainsFlags {
   drop?: string[]
-  output?: string
-  lang?: string
 }
 
+const OTHER_NAME = 'Choose another name, e.g. -o other.yaml'
+/** Without `--correlate`, these flags apply only to the chains of an OpenAPI document. */
+const OF_CHAINS = ['try', 'user', 'login', 'insecure', 'name', 'users', 'ramp', 'duration', 'threshold'] as const
 const FORMATS = [...IMPORT_FORMATS, 'auto'] as const
 
 /**
@@ -49,34 +53,56 @@ export async function importFile(words: readonly [string, string?], flags: Impor
   if (words[1] === undefined && FORMATS.some((one) => one === source) && !existsSync(source))
     throw new AppError('bad-input', 'The file to import is missing.', { hint: `Write stampede import ${source} FILE.` })
   const known = knownFormat(format)
-  const content = isFolderPath(source) ? '' : await (isUrl(source) ? downloadSource(source) : readSource(source))
-  const imported = await importedFrom(content, source, { ...flags, format: known })
-  const spec = withDataPaths(
+  if (flags.output !== undefined) requireNewFile(flags.output, OTHER_NAME)
+  const stop = new AbortController()
+  const access = {
+    ...(await chainsOfFlags(flags, stop.signal)),
+    ...(isUrl(source) && { sentHeaders: sentHeaders(flags) }),
+  }
+  const content = isFolderPath(source)
+    ? ''
+    : await (access.sentHeaders ? download(source, access.sentHeaders, flags) : readSource(source))
+  // A trial deletes its records before it ends.
+  const signals = flags.try === true ? stopOnSignal(async () => stop.abort()) : undefined
+  const imported = await importedFrom(content, source, { ...flags, ...access, format: known })
+    .catch((error: unknown) => {
+      if (error !== stop.signal.reason) throw error
+      return null
+    })
+    .finally(() => signals?.close())
+  if (imported === null) return exitCodeOfSignal(signals!.received())
+  const placed = withDataPaths(
     withoutGaps(imported.spec, flags.drop ?? []),
     flags.config ?? source,
     flags.output === undefined ? '.' : dirname(flags.output),
   )
+  const { spec, accounts } =
+    imported.isTried === undefined ? { spec: placed, accounts: null } : await finishedChains(placed, flags)
   const text = taskYaml(spec)
   if (flags.output === undefined) process.stdout.write(text)
-  else await writeTaskFile(flags.output, text, 'Choose another name, e.g. -o other.yaml')
+  else await writeTaskFile(flags.output, text, OTHER_NAME)
   unusedImportFlags(imported, flags).forEach(warningPrinter(flags))
   unusedDrops(flags.drop ?? [], imported.skipped)
     .map(warningText)
     .forEach(warningPrinter(flags))
-  printNotes(imported, flags)
+  printNotes(imported, accounts, flags)
   return 0
 }
 
 /** The format is known only after reading the file. A task file has none. */
 function unusedImportFlags(
-  { format, spec, unused: { values, files } }: ImportedFile,
-  { csv, server, select, env, thinkTime }: ImportFlags,
+  { format, spec, isTried, unused: { values, files } }: ImportedFile,
+  flags: ImportFlags,
 ): Message[] {
+  const { csv, server, select, env, thinkTime } = flags
+  const ofChains = OF_CHAINS.filter((flag) => flags[flag] !== undefined && isTried === undefined)
   const isOneOf = (...formats: Imported['format'][]): boolean => formats.includes(format)
   const hasVariables =
     spec.env !== undefined || isPostmanLike(format) || isOneOf('insomnia', 'artillery', 'jmeter', 'taurus')
   const unused = [
-    csv !== undefined && !isPostmanLike(format) && '--csv',
+    ...ofChains.map((flag) => `--${flag}`),
+    flags.single === true && format !== 'openapi' && '--single',
+    csv !== undefined && !isPostmanLike(format) && isTried === undefined && '--csv',
     server !== undefined && format === undefined && '--server',
     select !== undefined && isOneOf(undefined, 'k6') && '--select',
     env !== undefined && !hasVariables && '--env',
@@ -89,7 +115,7 @@ function unusedImportFlags(
   return [
     ...flagWarning(unused, msg('flags.format')),
     ...inVain('--env', [...Object.keys(values), ...files]),
-    ...inVain('--csv', unusedData(spec, { csv: csv ?? [] })),
+    ...inVain('--csv', isTried === undefined ? unusedData(spec, { csv: csv ?? [] }) : []),
   ]
 }
 
@@ -103,7 +129,8 @@ function knownFormat(format: string): ImportInput['format'] {
 }
 
 function printNotes(
-  { format, spec, taken, skipped, secretsOfFiles }: ImportedFile,
+  { format, spec, taken, skipped, secretsOfFiles, isTried }: ImportedFile,
+  accounts: string | null,
   { output, lang, drop = [] }: ImportFlags,
 ): void {
   const language = terminalLanguage(lang)
@@ -116,6 +143,8 @@ function printNotes(
   const gaps = skipped.filter(({ what, gap }) => gap !== undefined && !drop.includes(what))
   if (gaps.length > 0) print(translate(language, msg('gaps.ofImport', { flags: dropFlags(gaps) })))
   if (secretsOfFiles.length > 0) print(word('secretsWritten', { names: secretsOfFiles.join(', ') }))
+  if (accounts !== null) print(word('accountsWritten', { file: accounts }))
+  if (isTried === false) print(word('tryChains'))
   if (format !== undefined) print(word('differences', { topic: topicOf(linkOfImport(format)) }))
   if (output !== undefined) print(word('wrote', { file: quoteForAnyShell(output) }))
 }
@@ -130,18 +159,20 @@ export async function writeTaskFile(file: string, text: string, otherName: strin
   await writeNewFile(file, existsSync(file) ? text : `${linesForEditors(file, text)}${text}`, otherName)
 }
 
+/** Throws AppError `bad-input`. */
+export function requireNewFile(file: string, hint: string): void {
+  if (existsSync(file)) throw new AppError('bad-input', `${file} already exists, so nothing was written.`, { hint })
+}
+
 /** The same for any other text. */
 export async function writeNewFile(file: string, text: string, otherName: string): Promise<void> {
+  requireNewFile(file, otherName)
   try {
     await writeFile(file, text, { flag: 'wx' })
   } catch (cause) {
-    const taken = (cause as NodeJS.ErrnoException).code === 'EEXIST'
-    throw new AppError(
-      'bad-input',
-      taken
-        ? `${file} already exists, so nothing was written.`
-        : `Cannot write ${file}: ${String((cause as Error).message)}.`,
-      { hint: otherName, cause },
-    )
+    throw new AppError('bad-input', `Cannot write ${file}: ${String((cause as Error).message)}.`, {
+      hint: otherName,
+      cause,
+    })
   }
 }

@@ -109,6 +109,18 @@ const WORDS = {
     en: 'The task contains secrets of the environment. Before you share it, remove these from env and set them as environment variables: {names}',
     'zh-CN': '任务中包含环境里的机密。分享之前，请将它们从 env 中删除，改用环境变量设置：{names}',
   },
+  trying: {
+    en: 'Trying the operations on {origin} as one user. This creates, changes and deletes records of its own.',
+    'zh-CN': '正在以一个用户在 {origin} 上试用各操作。这会创建、修改并删除它自己的记录。',
+  },
+  tryChains: {
+    en: 'To find the tokens and ids in real answers and to disable what fails, import again with --try. That writes to the server.',
+    'zh-CN': '要从真实响应中找出令牌和 ID 并禁用失败的步骤，请加上 --try 重新导入。这会向服务器写入数据。',
+  },
+  accountsWritten: {
+    en: 'Add more users to {file}, which contains the passwords.',
+    'zh-CN': '可在 {file} 中添加更多用户，该文件包含密码。',
+  },
   wrote: { en: 'Wrote {file}. Run it: stampede run {file}', 'zh-CN': '已写入 {file}。运行：stampede run {file}' },
 } as const satisfies Record<string, Record<Language, string>>
 

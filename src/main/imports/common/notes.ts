@@ -8,6 +8,8 @@ import {
   type Values,
 } from '../../../shared/messages/message.ts'
 import { AppError, problem } from '../../../shared/errors.ts'
+import type { ChainsInput } from '../../../shared/contract/contract.ts'
+import type { Reply } from '../../../shared/contract/try-event.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import type { Skipped } from '../../../shared/imports/marks.ts'
 import { gapOfReason, type Reason } from '../../../shared/imports/reasons.ts'
@@ -45,6 +47,22 @@ export interface ImportOptions {
   fileName?: string | undefined
   /** The URL that serves an OpenAPI document. Its servers may be relative to it. */
   location?: string | undefined
+  /** Turns an OpenAPI document into users who go through its chains. */
+  chains?: ChainsInput | undefined
+  /** Without it, an import sends nothing. */
+  line?: Line | undefined
+}
+
+/** The way to the server of an OpenAPI document, to log in and to try its chains. */
+export interface Line {
+  /** Sends the only request of a task, with the cookies of the earlier ones. */
+  send: (task: TaskSpec) => Promise<Reply>
+  /** Called before the first request of a trial. Without it, the import only logs in to download the document. */
+  beginTrial?: ((origin: string) => void) | undefined
+  /** Looks up an environment variable. */
+  variable?: ((name: string) => string | undefined) | undefined
+  /** Ends a trial, once it has deleted its records. */
+  signal?: AbortSignal | undefined
 }
 
 /** With `max`, only the first `max` bytes are read, and the file may have any size. */
@@ -73,6 +91,8 @@ export interface Found {
   namedEnvironments?: string[]
   /** Which of them was used. */
   environment?: string | undefined
+  /** See `Imported.isTried`. */
+  isTried?: boolean
 }
 
 type Key = keyof typeof imports
@@ -98,6 +118,8 @@ export interface Item {
 
 /** At most this many items are listed for one reason; the rest is only counted. Gaps are all listed. */
 const MAX_NAMED = 25
+/** Each of these items holds requests back, or has a reason of its own. */
+const ALL_NAMED: readonly Reason[] = ['made-up-id', 'failed', 'needs-failed', 'left-behind']
 /** The name of a gap often ends with what tells it from others. */
 const MAX_GAP_NAME = 160
 
@@ -154,8 +176,7 @@ export class ImportNotes {
     }
     const named = this.#named.get(key) ?? 0
     this.#named.set(key, named + 1)
-    // Each of these ids holds requests back.
-    if (named < MAX_NAMED || key === 'made-up-id') this.#skipped.push({ ...texts({ what: shown }), sentence })
+    if (named < MAX_NAMED || ALL_NAMED.includes(key)) this.#skipped.push({ ...texts({ what: shown }), sentence })
     else this.#unnamed.set(key, { n: (this.#unnamed.get(key)?.n ?? 0) + 1, sentence })
   }
 

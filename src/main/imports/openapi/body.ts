@@ -21,7 +21,7 @@ const PREFERENCE = [
 /** Placeholder content for a file that the operation requires. */
 const PLACEHOLDER = 'Replace this text with a real file.\n'
 
-interface Body extends Pick<RequestSpec, 'body' | 'form' | 'multipart'> {
+export interface Body extends Pick<RequestSpec, 'body' | 'form' | 'multipart'> {
   /** Null if the task sets the content type itself. */
   contentType: string | null
 }
@@ -33,9 +33,8 @@ interface Body extends Pick<RequestSpec, 'body' | 'form' | 'multipart'> {
 export function operationBody(operation: Foreign, parts: RequestParts): Body | undefined {
   const { document, notes, name, samples } = parts
   const { content, required } = document.follow(operation['requestBody'])
-  const types = Object.keys(record(content))
-  const known = PREFERENCE.map((pattern) => types.find((type) => pattern.test(type.toLowerCase()))).find(Boolean)
-  const chosen = known ?? types[0]
+  const known = preferredType(content)
+  const chosen = known ?? Object.keys(record(content))[0]
   if (chosen === undefined) return undefined
   const media = document.follow(record(content)[chosen])
   const made = known === undefined ? asText(chosen, samples.exampleOf(media)) : write(chosen, media, parts)
@@ -46,6 +45,12 @@ export function operationBody(operation: Foreign, parts: RequestParts): Body | u
   else notes.skip({ what, step: name }, isFile ? 'placeholder-file' : 'no-sample')
   if (isFile) return asText(chosen, PLACEHOLDER)
   return required === true && /\bjson\b/i.test(chosen) ? asText(chosen, '{}') : undefined
+}
+
+/** Of the media types for which a body can be generated. */
+export function preferredType(content: unknown): string | undefined {
+  const types = Object.keys(record(content))
+  return PREFERENCE.map((pattern) => types.find((type) => pattern.test(type.toLowerCase()))).find(Boolean)
 }
 
 function write(contentType: string, media: Foreign, parts: RequestParts): Body | undefined {

@@ -1,12 +1,14 @@
 import { decodedIfValid } from '../../../shared/if-valid.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
-import { refusal, type ImportNotes, type ImportOptions } from '../common/notes.ts'
+import { ImportNotes, refusal, type ImportOptions } from '../common/notes.ts'
 import { withOtherFiles } from './other-files.ts'
 
 /** An OpenAPI 3 or Swagger 2 document, together with the files that it refers to. */
 export interface OpenApiDocument {
   root: Foreign
+  /** Gets the references that cannot be resolved, as they are followed. */
+  notes: ImportNotes
   /** The value that a `$ref` points to. Undefined if there is none, which is reported. */
   lookUp: (reference: string) => unknown
   /**
@@ -19,11 +21,8 @@ export interface OpenApiDocument {
 const MAX_CHAIN = 50
 
 /** Throws AppError `bad-input`. */
-export async function openDocument(
-  document: unknown,
-  { readPart }: ImportOptions,
-  notes: ImportNotes,
-): Promise<OpenApiDocument> {
+export async function openDocument(document: unknown, { readPart }: ImportOptions): Promise<OpenApiDocument> {
+  const notes = new ImportNotes()
   const written = record(document)
   const isSwagger = written['swagger'] !== undefined
   const version = (text(written[isSwagger ? 'swagger' : 'openapi']) ?? '').slice(0, 20)
@@ -57,7 +56,7 @@ function documentOf(root: Foreign, unreadable: ReadonlyMap<string, string>, note
     }
     return at
   }
-  return { root, lookUp, follow }
+  return { root, notes, lookUp, follow }
 }
 
 /** Follows a JSON pointer (RFC 6901) such as `#/paths/~1orders/get`. It may lead through further references. */

@@ -1,10 +1,11 @@
 import { isLongNumber } from '../../../shared/long-numbers.ts'
 import { MASK, maskHeader } from '../../../shared/task/masking.ts'
 import { literally } from '../../../shared/task/expressions/template-text.ts'
-import { list, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
+import { percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { OpenApiDocument } from './document.ts'
 import { isIdName, type MadeUpIds, type MarkId } from './made-up-ids.ts'
+import { parametersIn } from './operations.ts'
 import type { Sampled, Samples } from './samples.ts'
 import type { Security } from './security.ts'
 
@@ -66,7 +67,7 @@ export function parametersOf(
     result.ids.push(parts.ids.add(name, plainPath, isList ? escaped(value) : value))
     return `{{${isList ? 'raw ' : ''}vars.${result.ids.at(-1)}}}`
   }
-  for (const written of merged(item, operation, parts.document)) {
+  for (const written of parametersIn({ item, operation }, parts.document)) {
     const name = text(written['name']) ?? ''
     const place = (text(written['in']) ?? '').trim().toLowerCase()
     const parameter: Foreign = { ...written, in: place }
@@ -126,12 +127,6 @@ function addHeader(
 ): void {
   if (!given && maskHeader(name, value) === MASK) headers.push([name, security.placeholder(name, value)])
   else if (given || !RESERVED.has(name.toLowerCase())) headers.push([name, literally(value)])
-}
-
-/** Parameters of the operation override those of the path. */
-function merged(item: Foreign, operation: Foreign, document: OpenApiDocument): Foreign[] {
-  const all = [...list(item['parameters']), ...list(operation['parameters'])].map((one) => document.follow(one))
-  return [...new Map(all.map((one) => [`${text(one['in'])} ${text(one['name'])}`, one])).values()]
 }
 
 function valueOf(parameter: Foreign, name: string, { samples, document, mark }: RequestParts): Sampled | undefined {

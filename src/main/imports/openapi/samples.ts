@@ -100,6 +100,11 @@ export class Samples {
     return undefined
   }
 
+  /** The value for one schema, without optional properties. Undefined if none can be created. */
+  plainValue(schema: Schema, name: string): unknown {
+    return this.#valueOf(schema, name, { optionalDepth: 0, valuesLeft: MAX_VALUES, around: [] })
+  }
+
   /** The `example` of a parameter or a media type, or else the first of its `examples`. */
   exampleOf({ example, examples }: Foreign): unknown {
     const named = Object.values(this.#document.follow(examples)).map((one) => this.#document.follow(one)['value'])
@@ -203,7 +208,7 @@ export class Samples {
   }
 }
 
-function isListed(schema: Schema): boolean {
+export function isListed(schema: Schema): boolean {
   return (schema.get('const') ?? schema.get('enum')) !== undefined
 }
 

@@ -18,7 +18,7 @@ export interface Key {
   value: string
 }
 
-const OPEN: Secured = { auth: null, keys: [] }
+export const OPEN: Secured = { auth: null, keys: [] }
 
 export class Security {
   /** Environment variables for secrets. The user must set those that are empty. */
@@ -78,14 +78,22 @@ export class Security {
     return `{{env.${name}}}`
   }
 
-  #definitionOf(name: string): Foreign {
+  get definitions(): Foreign[] {
+    return Object.values(this.#schemes).map(this.#document.follow)
+  }
+
+  get #schemes(): Foreign {
     const { root, follow } = this.#document
-    return follow(member(follow(follow(root['components'])['securitySchemes']), name))
+    return follow(follow(root['components'])['securitySchemes'])
+  }
+
+  #definitionOf(name: string): Foreign {
+    return this.#document.follow(member(this.#schemes, name))
   }
 
   #key(scheme: string): Key {
     const { in: place, name } = this.#definitionOf(scheme)
-    const value = this.#env(variableFor(scheme))
+    const value = this.variable(variableFor(scheme))
     return { place: place === 'query' || place === 'cookie' ? place : 'header', name: text(name) ?? '', value }
   }
 
@@ -96,20 +104,25 @@ export class Security {
     if (type === 'oauth2') return this.#oauth2(variable, record(record(flows)['clientCredentials']), scopes)
     const withAccount = (['basic', 'digest', 'ntlm'] as const).find((one) => one === text(scheme)?.toLowerCase())
     return type === 'http' && withAccount !== undefined
-      ? { type: withAccount, username: this.#env(`${variable}_USERNAME`), password: this.#env(`${variable}_PASSWORD`) }
-      : { type: 'bearer', token: this.#env(`${variable}_TOKEN`) }
+      ? {
+          type: withAccount,
+          username: this.variable(`${variable}_USERNAME`),
+          password: this.variable(`${variable}_PASSWORD`),
+        }
+      : { type: 'bearer', token: this.variable(`${variable}_TOKEN`) }
   }
 
   /** Only the client credentials flow can run without a person. For the others the user must provide the token. */
   #oauth2(variable: string, { tokenUrl }: Foreign, scopes: readonly unknown[]): AuthSpec {
     const url = text(tokenUrl)
-    if (url === undefined || !/^https?:\/\//.test(url)) return { type: 'bearer', token: this.#env(`${variable}_TOKEN`) }
+    if (url === undefined || !/^https?:\/\//.test(url))
+      return { type: 'bearer', token: this.variable(`${variable}_TOKEN`) }
     const scope = scopes.map((one) => text(one) ?? '').join(' ')
     return {
       type: 'oauth2',
       tokenUrl: url,
-      clientId: this.#env(`${variable}_CLIENT_ID`),
-      clientSecret: this.#env(`${variable}_CLIENT_SECRET`),
+      clientId: this.variable(`${variable}_CLIENT_ID`),
+      clientSecret: this.variable(`${variable}_CLIENT_SECRET`),
       credentialsIn: 'header',
       ...(scope === '' ? {} : { scope }),
     }
@@ -120,14 +133,15 @@ export class Security {
     // AWS_ACCESS_KEY_ID would sign with the keys that the user has set for other tools.
     const prefix = variable === 'AWS' ? 'TASK_AWS' : variable
     const keys = {
-      accessKeyId: this.#env(`${prefix}_ACCESS_KEY_ID`),
-      secretAccessKey: this.#env(`${prefix}_SECRET_ACCESS_KEY`),
+      accessKeyId: this.variable(`${prefix}_ACCESS_KEY_ID`),
+      secretAccessKey: this.variable(`${prefix}_SECRET_ACCESS_KEY`),
     }
     const scope = awsScopeOf(URL.parse(server)?.hostname ?? '')
-    return { type: 'aws', ...keys, ...(scope ?? { region: this.#env(`${prefix}_REGION`), service: 'execute-api' }) }
+    return { type: 'aws', ...keys, ...(scope ?? { region: this.variable(`${prefix}_REGION`), service: 'execute-api' }) }
   }
 
-  #env(wanted: string): string {
+  /** Returns an environment variable that the user must set. */
+  variable(wanted: string): string {
     const name = secretVariableName(wanted)
     this.env[name] = ''
     this.#notes.skip(`{{env.${name}}}`, 'no-property', { name })
@@ -146,7 +160,7 @@ function isSupported({ type, scheme }: Foreign): boolean {
 }
 
 /** `myAuth` → `MY_AUTH`. */
-function variableFor(name: string): string {
+export function variableFor(name: string): string {
   return name
     .replace(/([a-z\d])([A-Z])/g, '$1_$2')
     .replace(/\W+/g, '_')

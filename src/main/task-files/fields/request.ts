@@ -106,7 +106,7 @@ function withHeadersInAll(task: RawTask, flagged: Record<string, string | string
 }
 
 /** Names that differ only in case are one header with several values. The first spelling is kept. */
-function parseHeaders(lines: string[], problems: Problem[]): Record<string, string | string[]> {
+export function parseHeaders(lines: string[], problems: Problem[]): Record<string, string | string[]> {
   const headers: Record<string, string | string[]> = {}
   for (const line of lines) {
     const at = line.indexOf(':')

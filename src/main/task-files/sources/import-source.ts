@@ -7,8 +7,10 @@ import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { decodeText } from '../../../shared/text-encoding.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { isPacked } from '../../../shared/file-signatures.ts'
+import { onlyWorkload } from '../../../shared/task/workload.ts'
+import type { loneUser } from '../../engine/try/lone-user.ts'
 import { utf8Converter } from '../../content/decode-text.ts'
-import type { ReadCode, ReadPart } from '../../imports/common/notes.ts'
+import type { Line, ReadCode, ReadPart } from '../../imports/common/notes.ts'
 import { fetchFromWeb } from '../../system/fetch-from-web.ts'
 import { MAX_OF_RECORDING, readNamed, unreadableFileReason } from './named-files.ts'
 
@@ -52,10 +54,10 @@ async function blobOf(path: string): Promise<Blob> {
 }
 
 /** Throws AppError `bad-input`. */
-export async function downloadSource(url: string): Promise<string> {
-  const text = await download(url).catch((cause: Error) => {
+export async function downloadSource(url: string, headers: Record<string, string> = {}): Promise<string> {
+  const text = await download(url, headers).catch((cause: Error) => {
     throw new AppError('bad-input', `Cannot download ${maskUrl(url)}: ${cause.message}.`, {
-      hint: 'Check the URL. If the server needs a login or has its own certificate, save the file and import that.',
+      hint: 'Check the URL. For a description behind a login, add --user NAME or -H "Authorization: …"; for a server with its own certificate, -k.',
     })
   })
   if (!/^\s*<(?:!doctype html|html)\b/i.test(text)) return text
@@ -64,13 +66,28 @@ export async function downloadSource(url: string): Promise<string> {
   })
 }
 
+/** The engine is loaded only if the import sends something. */
+export function lineToServer(settings: Omit<Line, 'send'>): Line {
+  let user: ReturnType<typeof loneUser> | undefined
+  const send: Line['send'] = async (task) => {
+    user ??= (await import('../../engine/try/lone-user.ts')).loneUser(MAX_DOWNLOADED_BYTES)
+    return user(onlyWorkload(task))
+  }
+  return { ...settings, send }
+}
+
 /** Throws an Error whose message can follow "Cannot download URL:". */
-async function download(url: string): Promise<string> {
+async function download(url: string, sent: Record<string, string>): Promise<string> {
   const { username, password } = URL.parse(url) ?? {}
   // Refuse a URL with a login before fetch() does, because the error of fetch() would show the password.
   if (username !== '' || password !== '') throw new Error('the URL is invalid or contains a login')
   try {
-    const { ok, status, headers, body } = await fetchFromWeb(url, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) })
+    const { ok, status, headers, body } = await fetchFromWeb(url, {
+      headers: sent,
+      // A redirect would take a key to another server.
+      redirect: Object.keys(sent).length > 0 ? 'manual' : 'follow',
+      signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS),
+    })
     const chunks: Uint8Array<ArrayBuffer>[] = []
     let size = 0
     for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array<ArrayBuffer>>) {
@@ -92,12 +109,12 @@ async function download(url: string): Promise<string> {
  * from somebody else must not be able to read just any file. A downloaded document may read only from its own server. A
  * local one may read JSON and YAML files below its folder or the current folder, unless they are hidden.
  */
-export function referencedFileReader(source: string, current = '.'): ReadPart {
+export function referencedFileReader(source: string, current = '.', headers: Record<string, string> = {}): ReadPart {
   if (isUrl(source))
     return async (path) => {
       const url = new URL(path, source)
       if (url.origin !== new URL(source).origin) throw new Error('it is on another server')
-      return download(url.href)
+      return download(url.href, headers)
     }
   return async (path) => {
     const file = await realpath(resolve(dirname(source), path.replaceAll('%20', ' '))).catch((cause: unknown) => {

@@ -16,7 +16,7 @@ import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { resolveWritten } from '../../data/written-path.ts'
-import type { ReadFile } from '../../imports/common/notes.ts'
+import type { Line, ReadFile } from '../../imports/common/notes.ts'
 import { flaggedData, type DataFlags, type FlaggedData } from './data-flags.ts'
 import { givenEnvironments, type GivenEnvironments } from './env-flag.ts'
 import { environmentAdvice } from './environment-advice.ts'
@@ -48,6 +48,14 @@ export interface ImportFlags extends DataFlags {
   thinkTime?: boolean
 }
 
+/** What a command adds to the flags. */
+interface ImportUse extends Partial<Pick<ImportInput, 'format' | 'chains'>> {
+  isRun?: boolean
+  line?: Line
+  /** For the further files of a downloaded document. */
+  sentHeaders?: Record<string, string>
+}
+
 export interface ImportedFile extends Imported {
   /** What `--env` has given in vain: values by their names, and paths of files. */
   unused: { values: Record<string, string>; files: string[] }
@@ -63,10 +71,10 @@ export interface ImportedFile extends Imported {
 export async function importedFrom(
   text: string,
   source: string,
-  flags: ImportFlags & { format?: ImportInput['format']; isRun?: boolean },
+  flags: ImportFlags & ImportUse,
   location = isUrl(source) ? source : undefined,
 ): Promise<ImportedFile> {
-  const { format = 'auto', server, select, env = [], thinkTime, config } = flags
+  const { format = 'auto', server, select, env = [], thinkTime, config, chains, line } = flags
   const { values, name, paths, files, ownFile } = await givenEnvironments(env)
   const place = placeOf(source)
   const configText = config === undefined ? undefined : await readSource(config)
@@ -81,6 +89,7 @@ export async function importedFrom(
     ...(name === undefined ? {} : { environment: name }),
     ...(server === undefined ? {} : { server }),
     ...(select === undefined ? {} : { select }),
+    ...(chains === undefined ? {} : { chains }),
   }
   // A downloaded file must not be able to put local files into its requests.
   const readFile = isUrl(source) ? undefined : readerBeside(source, texts)
@@ -89,16 +98,18 @@ export async function importedFrom(
     config: configText,
     readData: data && (() => headerOf(data)),
     saveRows: isUrl(source) || source === '-' ? undefined : (csv) => saveBeside(source, csv),
-    readPart: referencedFileReader(source),
+    readPart: referencedFileReader(source, '.', flags.sentHeaders),
     readCode: isUrl(source) ? undefined : codeFileReader(config === undefined ? [source] : [config, source]),
     location,
+    line,
     place: place && { ...place, current: '.' },
     environmentFile: ownFile,
     machine: flags.isRun === true ? environmentValue : undefined,
     omitsKeys: flags.isRun !== true,
     texts,
   })
-  const imported = isPostmanLike(found.format) && data !== undefined ? withDataFile(found, data[1]) : found
+  const takesData = isPostmanLike(found.format) || found.isTried !== undefined
+  const imported = takesData && data !== undefined ? withDataFile(found, data[1]) : found
   if (config !== undefined && imported.format !== 'artillery')
     throw new AppError('bad-input', '--config applies only to k6 and Artillery scripts.', { hint: 'Remove it.' })
   // In formats without environments, the name must have meant a file. Reading it reports that it is missing.
@@ -154,13 +165,14 @@ function withGiven(imported: Imported, values: ReadonlyMap<string, string>): Imp
  * Imports a file that the user has opened in the desktop app, with the files that it names. They are looked up only from
  * its folder, because nobody chooses the current folder of an app. A missing data file can be chosen in the editor.
  */
-export async function importWithFiles(input: ImportInput, source: string): Promise<Imported> {
+export async function importWithFiles(input: ImportInput, source: string, line?: Line): Promise<Imported> {
   const folder = dirname(source)
   const { importText } = await import('../../imports/import-text.ts')
   const imported = await importText(input, (path, max) => readNamed(resolveWritten(folder, path), max), {
     readPart: referencedFileReader(source, folder),
     readCode: codeFileReader([source], folder),
     place: placeOf(source),
+    line,
   })
   const { spec, format } = imported
   if (format === undefined || spec.data === undefined) return imported

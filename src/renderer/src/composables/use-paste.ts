@@ -193,6 +193,7 @@ function useParsing() {
       .invoke('import.parse', {
         format: 'auto',
         text,
+        chains: {},
         ...known,
         ...withProperties(known.environments, properties),
         ...withStartsOf(beside),
@@ -201,7 +202,7 @@ function useParsing() {
     if (imported === null) return null
     postman.waiting = postman.waiting.filter((one) => !environments.includes(one))
     const mayChange = hasChoice(imported) || lacksParts(imported) || propertiesOfImport(imported).length > 0
-    return mayChange || imported.format === 'postman'
+    return mayChange || imported.format === 'postman' || imported.format === 'openapi'
       ? { ...imported, text, ...known, ...(properties !== undefined && { properties }) }
       : imported
   }

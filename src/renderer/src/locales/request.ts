@@ -2,6 +2,29 @@
 export const requestText = {
   'import.differences': { en: 'What differs', 'zh-CN': '有何不同' },
   'import.choose': { en: 'Choose requests…', 'zh-CN': '选择请求…' },
+  'chains.open': { en: 'Log in and try…', 'zh-CN': '登录并试用…' },
+  'chains.title': { en: 'Log in and try the operations', 'zh-CN': '登录并试用各操作' },
+  'chains.name': { en: 'User name', 'zh-CN': '用户名' },
+  'chains.password': { en: 'Password', 'zh-CN': '密码' },
+  'chains.login': { en: 'Path of the login', 'zh-CN': '登录路径' },
+  'chains.loginFound': { en: 'as the description says', 'zh-CN': '按描述所写' },
+  'chains.header': { en: 'Name of a header for all requests', 'zh-CN': '所有请求都带上的请求头名称' },
+  'chains.value': { en: 'Value of the header', 'zh-CN': '请求头的值' },
+  'chains.valueHint': { en: 'a key, instead of an account', 'zh-CN': '用密钥代替账号' },
+  'chains.insecure': { en: 'Accept any certificate', 'zh-CN': '接受任意证书' },
+  'chains.consent': {
+    en: 'In a trial, one user creates, changes and deletes records of its own on {origin}. The answers show where tokens and ids are, and what fails is disabled.',
+    'zh-CN':
+      '试用时，一个用户会在 {origin} 上创建、修改并删除它自己的记录。响应会表明令牌和 ID 的位置，失败的步骤将被禁用。',
+  },
+  'chains.allow': { en: 'Allow {host} and try', 'zh-CN': '允许 {host} 并试用' },
+  'chains.trying': {
+    en: 'Trying the operations. This can take some minutes.',
+    'zh-CN': '正在试用各操作，可能需要几分钟。',
+  },
+  'chains.single': { en: 'Single requests instead', 'zh-CN': '改用单个请求' },
+  'chains.untried': { en: 'Import without a trial', 'zh-CN': '不试用，直接导入' },
+  'chains.try': { en: 'Try', 'zh-CN': '试用' },
   'properties.open': { en: 'Properties…', 'zh-CN': '属性…' },
   'properties.title': { en: 'Properties of the import', 'zh-CN': '导入所用的属性' },
   'properties.lines': {

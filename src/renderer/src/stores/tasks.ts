@@ -29,6 +29,8 @@ export interface Pasted extends Imported {
   properties?: string
   /** What the user has chosen for this import. It stays when something else is chosen. */
   choice?: Pick<ImportInput, 'select' | 'server' | 'environment'>
+  /** How the users of an OpenAPI document get in. Null: the user wants single requests. */
+  chains?: ImportInput['chains'] | null
   /** A HAR file with responses, in which the dynamic values can be found. */
   recording?: File
   /** Data files that were opened together with the imported file. */

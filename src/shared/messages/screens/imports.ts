@@ -123,6 +123,19 @@ export const importWording: Wording = {
     en: 'A task has one version of HTTP for all requests: “HTTP version” on the page “Transport” (+ adds it).',
     'zh-CN': '一个任务的所有请求使用同一个版本，即“传输”页（可用 + 添加）中的“HTTP 版本”。',
   },
+  'chains.checkLogin': {
+    en: 'Check the name and the password. If the description lacks the login, enter its path.',
+    'zh-CN': '请检查用户名和密码。如果描述中没有登录操作，请填写登录路径。',
+  },
+  'chains.giveLogin': {
+    en: 'Check the server. If it needs a login, enter an account or a key.',
+    'zh-CN': '请检查服务器。如果需要登录，请填写账号或密钥。',
+  },
+  'chains.giveServer': {
+    en: 'Enter the server, such as {server}, under “Choose requests…”.',
+    'zh-CN': '请在“选择请求…”中填写服务器，例如 {server}。',
+  },
+  'chains.setValue': { en: 'Enter the value in place of {name}.', 'zh-CN': '请直接填写取值来代替 {name}。' },
   'jmeter.giveLoad': {
     en: 'Give {name} a value in the “Properties of the import”, which appear when you open the plan as a file.',
     'zh-CN': '请在“导入所用的属性”中为 {name} 赋值；以文件方式打开计划时会显示该对话框。',

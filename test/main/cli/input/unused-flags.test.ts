@@ -56,7 +56,8 @@ test.each([
   ['history a', []],
   ['history a --limit 5', ['--limit']],
   ['history --limit 5', []],
-  ['import a -k --password-env P --csv a', ['--insecure, --password-env']],
+  ['import a -k --password-env P --csv a', ['--password-env']],
+  ['import a --correlate --try', ['--try']],
   ['import a -k --correlate --csv a', ['--csv']],
   ['doctor --self-test --json --redis r', ['--redis']],
 ])('%s warns of %j', async (line, flags) => {

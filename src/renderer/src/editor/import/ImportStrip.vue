@@ -4,12 +4,13 @@ import { linkOfImport } from '../../../../shared/contract/import-pages.ts'
 import { propertiesOfImport, withPropertyLines } from '../../composables/import-properties.ts'
 import IconButton from '../../components/IconButton.vue'
 import ManualLink from '../../components/ManualLink.vue'
-import { hasChoice, lacksParts } from '../../composables/use-paste.ts'
+import { hasChoice, lacksParts, lacksServer } from '../../composables/use-paste.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useOpening } from '../../stores/opening.ts'
 import { namesOfEnvironments } from '../../stores/postman-files.ts'
 import { useRecording } from '../../stores/recording.ts'
 import type { Pasted } from '../../stores/tasks.ts'
+import ChainsTrial from './ChainsTrial.vue'
 import ImportChoice from './ImportChoice.vue'
 import MissingParts from './MissingParts.vue'
 import { useImportAgain } from './use-import-again.ts'
@@ -40,7 +41,7 @@ const taken = computed(() =>
 const differs = computed(() => props.notes.differs || props.lostSettings.length > 0)
 const hasNotes = computed(() => props.notes.shown.length > 0)
 const environments = computed(() => namesOfEnvironments(props.imported))
-const choosing = ref(false)
+const [choosing, trying] = [ref(false), ref(false)]
 
 const opening = useOpening()
 const { importAgain, problem } = useImportAgain((imported) => emit('replace', imported))
@@ -106,6 +107,15 @@ function askProperties(): void {
     >
       {{ t('properties.open') }}
     </button>
+    <template v-if="imported.text !== undefined && imported.format === 'openapi' && !lacksServer(imported)">
+      <button type="button" class="link" data-testid="try-chains" @click="trying = true">{{ t('chains.open') }}</button>
+      <ChainsTrial
+        v-model:open="trying"
+        :imported="imported"
+        :is-edited="!canUndo"
+        @replace="$emit('replace', $event)"
+      />
+    </template>
     <template v-if="imported.text !== undefined && (imported.folder || imported.choice?.select || hasChoice(imported))">
       <button type="button" class="link" data-testid="choose-requests" @click="choosing = true">
         {{ t('import.choose') }}
