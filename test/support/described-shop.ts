@@ -59,7 +59,7 @@ export const SHOP_PATHS = {
   '/articles/{articleId}/notes/{id}': { parameters: [inPath('articleId'), inPath('id')], get: {}, delete: {} },
 }
 
-export const ACCOUNT = { name: 'ada@example.com', password: 'correct horse' }
+export const ACCOUNT = { name: 'ada@example.com', password: '00770012' }
 const TOKEN = 'a-token-of-the-login-1'
 
 /** @param special answers before the shop does. */

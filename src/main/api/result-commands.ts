@@ -1,7 +1,7 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { compareWithBaseline } from '../../shared/compare/baseline.ts'
 import { compareRuns, type ComparableRun } from '../../shared/compare/compare.ts'
-import type { Api, ExportFormat, RunReport } from '../../shared/contract/contract.ts'
+import { showsBaseline, type Api, type ExportFormat, type RunReport } from '../../shared/contract/contract.ts'
 import { withResults } from '../../shared/overview/difference/results.ts'
 import type { Run } from '../../shared/results/run.ts'
 import { AppError } from '../../shared/errors.ts'
@@ -11,7 +11,7 @@ import { readTrend } from './run-trend.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { withoutLog } from '../../shared/results/run-log.ts'
 import { peersOf } from '../../shared/results/views/run-filter.ts'
-import { readShown, secondsOfReport, showsBaseline, type ShowsSeconds } from './shown-seconds.ts'
+import { readShown, secondsOfReport, type ShowsSeconds } from './shown-seconds.ts'
 
 type Parts = Pick<ApiParts, 'tasks' | 'live' | 'exportRun' | 'exportComparison' | 'publishNotes'>
 type ResultCommand =

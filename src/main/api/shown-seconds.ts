@@ -42,8 +42,3 @@ export function secondsOfReport(format: ExportFormat, summary: SummaryWithoutPoi
   // Markdown draws the course of held connections, which count as streams.
   return [summary, ...(summary.scenarios ?? [])].some(({ stream }) => stream !== undefined) ? 'outline' : 'none'
 }
-
-/** Whether a report in this format compares its run with a baseline. */
-export function showsBaseline(format: ExportFormat): boolean {
-  return format === 'html' || format === 'md'
-}

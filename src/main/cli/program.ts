@@ -343,6 +343,7 @@ function addImport(program: Command, _entries: Entries, done: (code: number) => 
       'Postman: data file (CSV or JSON) whose columns are variables. OpenAPI: the accounts',
       collect,
     )
+    .option('--csv-encoding <name>', 'its encoding, if that is not UTF-8, e.g. windows-1252 or gbk')
     .option('--config <file>', 'Artillery: config file for the script')
     .option('--select <request>', 'import only these requests, e.g. "GET /orders/*"; repeatable', collect)
     .option('--drop <name>', 'save the task without this gap, which would refuse its runs; repeatable', collect)

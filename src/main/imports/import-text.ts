@@ -37,8 +37,8 @@ export interface CommandLineOptions extends Pick<
   place?: { path: string; isFolder: boolean; current?: string } | undefined
   /** Text of the file that holds the configuration of an Artillery script. */
   config?: string | undefined
-  /** Reads the data file of a Postman collection. Not called for other formats. */
-  readData?: (() => Promise<FileBeside>) | undefined
+  /** Reads the data file of a Postman collection, or the accounts for an OpenAPI document, whose cells stay text. */
+  readData?: ((asText?: boolean) => Promise<FileBeside>) | undefined
 }
 
 /**
@@ -71,7 +71,8 @@ export async function importText(
   const known = formatOfDocument(document, early)
   const reader = FORMATS[known]
   if (reader.read === 'text') throw refusal(msg('import.notDocument'), msg('import.giveText'))
-  if ((known === 'postman' || known === 'openapi') && readData !== undefined) options.dataFiles = [await readData()]
+  if ((known === 'postman' || known === 'openapi') && readData !== undefined)
+    options.dataFiles = [await readData(known === 'openapi')]
   // Only in an OpenAPI document can a server be chosen by a part of its name.
   return importedOf(known, await reader.parse(document, known === 'openapi' ? options : withBaseUrl(options)))
 }

@@ -1,6 +1,7 @@
 import { compareRuns, type ComparableRun } from '../../shared/compare/compare.ts'
 import type { FullComparison } from '../../shared/compare/comparison.ts'
 import { withTolerances } from '../../shared/compare/tolerate.ts'
+import { showsBaseline } from '../../shared/contract/contract.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/capacity.ts'
 import { withResults } from '../../shared/overview/difference/results.ts'
@@ -32,6 +33,10 @@ export async function reportOf(
   if (isComparison) requireComparable(result)
   const { runs, searches } = await read([baseline ?? [], result].flat(), tolerances)
   if (searches.length > 0) return searchDocument(format, language, searches.at(-1)!, searches.at(-2))
+  if (baseline !== undefined && !showsBaseline(format))
+    throw new AppError('bad-input', `A report in the format ${name} shows no baseline.`, {
+      hint: 'Choose html or md, or call compare().',
+    })
   if (isComparison) return exportComparisonAs(format, runs, language)
   return exportRun(format, { ...runs.at(-1)!, baseline: runs.at(-2) ?? null }, { language })
 }
@@ -57,7 +62,7 @@ async function read(
   const searches = (await Promise.all(results.map(searchOf))).filter((one) => one !== undefined)
   if (searches.length === 0) {
     const runs = await Promise.all(results.map((one) => readRun(one as RunResult, textOf)))
-    return { runs: withTolerances(runs, tolerances, 'tolerances'), searches }
+    return { runs: withTolerances(runs, tolerances && [tolerances].flat(), 'tolerances'), searches }
   }
   if (searches.length < results.length || searches.length > 2)
     throw new AppError('bad-input', msg('capacity.twoSearches'))

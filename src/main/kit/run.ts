@@ -31,7 +31,7 @@ import type { BaselineGate } from '../app/single-run/baseline-gate.ts'
  */
 export function execute(task: unknown, options: RunOptions, stopped: AbortSignal, entries: Entries): Promise<Summary> {
   const { tolerances } = options
-  const flags = tolerances === undefined ? {} : { tolerance: [...tolerances] }
+  const flags = tolerances === undefined ? {} : { tolerance: [tolerances].flat() }
   return withTask(task, options, entries, { flags }, async (app, single) => {
     const gate = await gateOf(options.baseline, single.prepared)
     for (;;) {

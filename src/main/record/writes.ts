@@ -1,12 +1,12 @@
 import { canSave } from '../../shared/contract/recording.ts'
 import { formatExtraction, parseExtraction } from '../../shared/task/expressions/extraction.ts'
 import { namesLogout } from '../../shared/task/users/logout.ts'
-import { namesReading } from '../imports/common/reading-names.ts'
 import { sendsLogin, type PlaceValue, type Step } from './traffic/recorded-step.ts'
 import type { Place } from './traffic/request-places.ts'
 
 /** Which steps of a recording save something, and which ask for an object that only their own visit uses. */
 
+const READING = /^(?:search|query|filter|find|list|get|read|fetch|load|count|lookup|preview|render|validate|check)$/
 const OF_SESSION = /\b(?:token|refresh|oauth2?|heartbeat|ping|keep-?alive)\b/i
 /** Fields that name the call, where the address does not. */
 const OPERATION = /^(?:method|action|do|cmd|op|operationName)$/
@@ -22,7 +22,9 @@ export function isWrite({ request: { method, url, response }, places: { places }
     .find(({ name }) => OPERATION.test(name))
     ?.value.split('.')
     .at(-1)
-  return !namesReading(operation ?? url.pathname.split('/').findLast(Boolean) ?? '')
+  const words = (operation ?? url.pathname.split('/').findLast(Boolean) ?? '').match(/[A-Z]?[a-z]+/g) ?? []
+  // In `create_list` or `shopping-list`, the word is a noun.
+  return !READING.test(words[0]?.toLowerCase() ?? '') && !words.some((word) => /^search$/i.test(word))
 }
 
 /** Whether an editor only keeps what has been typed so far. */

@@ -395,6 +395,11 @@ export interface TaskRow<T = ListedTask> {
 export const EXPORT_FORMATS = ['html', 'md', 'junit', 'csv', 'json', 'k6', 'hgrm', 'stampede'] as const
 export type ExportFormat = (typeof EXPORT_FORMATS)[number]
 
+/** Whether a report in this format compares its run with a baseline. */
+export function showsBaseline(format: ExportFormat): boolean {
+  return format === 'html' || format === 'md'
+}
+
 export interface RunReport {
   text: string
   /** Suggested file name. */

@@ -20,7 +20,8 @@ export function notesByReason(
   skipped: readonly Skipped[],
   language: Language,
 ): { what: string; sentence: string; message: MessageData }[] {
-  const isUrgent = ({ gap, sentence }: Skipped): boolean => gap !== undefined || hasReason(sentence, 'left-behind')
+  const isUrgent = ({ gap, sentence }: Skipped): boolean =>
+    gap !== undefined || hasReason(sentence, 'left-behind', 'list-grown')
   const sorted = skipped.toSorted((a, b) => Number(isUrgent(b)) - Number(isUrgent(a)))
   const groups = Map.groupBy(sorted, (one) =>
     one.gap !== undefined ? one : hasReason(one.sentence, ...MISSING) ? one.sentence.key : JSON.stringify(one.sentence),

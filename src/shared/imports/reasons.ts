@@ -144,6 +144,7 @@ const KINDS: Record<Reason, ReasonKind> = {
   'ends-record': 'note',
   failed: 'note',
   'left-behind': 'warning',
+  'list-grown': 'warning',
   'needs-failed': 'note',
   'no-id': 'note',
   'no-room': 'note',

@@ -19,6 +19,8 @@ test('runs are compared and reported, as objects and as files', async () => {
   expect(await report(after, { format: 'md', baseline: before })).toContain('Since the baseline')
   expect(await report([before, after], { format: 'md' })).toContain('responses got slower')
   expect(await report(after)).toMatch(/^<!doctype html>/i)
+  expect(await compare([before, after], { tolerances: '50ms' as never })).toMatchObject({ verdict: 'tolerated' })
+  await expect(report(after, { format: 'junit', baseline: before })).rejects.toThrow('shows no baseline')
   await expect(compare([before])).rejects.toMatchObject({ code: 'bad-input' })
   await expect(compare([before, {} as never])).rejects.toThrow('This is not the result of a run.')
   await expect(compare([before, 'missing.json'])).rejects.toMatchObject({ code: 'not-found' })

@@ -4,6 +4,7 @@ import { AppError, inputError, type Problem } from '../../../shared/errors.ts'
 import { OWN_ACCOUNTS } from '../../../shared/imports/data-files.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { ofEach } from '../../../shared/records.ts'
+import { parseTemplate } from '../../../shared/task/expressions/template-text.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { plannedTask } from '../../../shared/task/upkeep/test-plan.ts'
 import { terminalLanguage } from '../../config/language.ts'
@@ -29,6 +30,7 @@ export interface ChainsFlags extends AccountFlags, PlanFlags {
   lang?: string
 }
 
+const BEHIND_LOGIN = /responds with (?:30\d|40[13])|is a web page|certificate/
 /** Stands for a document that only a user who has logged in can download. */
 const UNKNOWN_DOCUMENT = '{"openapi":"3.0.0","paths":{}}'
 
@@ -37,15 +39,12 @@ export async function chainsOfFlags(
   flags: ChainsFlags,
   signal: AbortSignal,
 ): Promise<{ chains?: ChainsInput; line?: Line }> {
-  const problems: Problem[] = []
-  const headers = ofEach(parseHeaders(flags.header ?? [], problems), (value) => [value].flat().join(', '))
-  const [first, ...others] = problems
-  if (first !== undefined) throw inputError([first, ...others])
+  const headers = headersOf(flags)
   planOfFlags(flags)
   if (flags.single === true) return {}
   if (flags.login !== undefined && flags.user === undefined && flags.csv === undefined)
     throw new AppError('bad-input', '--login needs an account.', { hint: 'Add --user NAME, or --csv FILE.' })
-  const account = await accountOfFlags(flags)
+  const account = flags.csv === undefined ? await accountOfFlags(flags) : null
   const { login, insecure = false } = flags
   const beginTrial = (origin: string): void =>
     void process.stderr.write(`${words(terminalLanguage(flags.lang))('trying', { origin })}\n`)
@@ -58,24 +57,34 @@ export async function chainsOfFlags(
 /** The headers with the values of their variables. Throws AppError `bad-input`. */
 export function sentHeaders(flags: ChainsFlags): Record<string, string> {
   const given = new Map(flags.env?.map((pair) => pair.split(/=(.*)/s, 2) as [string, string]))
-  return ofEach(parseHeaders(flags.header ?? [], []), (value) =>
-    [value]
-      .flat()
-      .join(', ')
-      .replace(/\{\{\s*env\.([\w.-]+)\s*\}\}/g, (_, name: string) => {
-        const found = given.get(name) ?? environmentValue(name)
-        if (found === undefined)
-          throw new AppError('bad-input', msg('chains.noValue', { name }), { hint: msg('chains.setValue', { name }) })
-        return found
-      }),
-  )
+  const valueOf = (name: string): string => {
+    const found = given.get(name) ?? environmentValue(name)
+    if (found !== undefined) return found
+    throw new AppError('bad-input', msg('chains.noValue', { name }), { hint: msg('chains.setValue', { name }) })
+  }
+  return ofEach(headersOf(flags), (value) => {
+    const parsed = parseTemplate(value)
+    const parts = parsed.ok ? parsed.parts : [value]
+    return parts
+      .map((part) => (typeof part === 'string' ? part : part.kind === 'env' ? valueOf(part.name) : ''))
+      .join('')
+  })
+}
+
+/** Throws AppError `bad-input`. */
+export function headersOf({ header = [] }: ChainsFlags): Record<string, string> {
+  const problems: Problem[] = []
+  const headers = ofEach(parseHeaders(header, problems), (value) => [value].flat().join(', '))
+  const [first, ...others] = problems
+  if (first !== undefined) throw inputError([first, ...others])
+  return headers
 }
 
 /** If that fails and the user has an account or accepts any certificate, the import downloads the document itself. */
 export async function download(url: string, headers: Record<string, string>, flags: ChainsFlags): Promise<string> {
   const hasOwnWay = flags.single !== true && (flags.user ?? flags.csv ?? flags.insecure) !== undefined
   return downloadSource(url, headers).catch((error: unknown) => {
-    if (!hasOwnWay || URL.parse(url)?.password !== '') throw error
+    if (!hasOwnWay || !(error instanceof AppError) || !BEHIND_LOGIN.test(error.message)) throw error
     return UNKNOWN_DOCUMENT
   })
 }

@@ -1,4 +1,4 @@
-import { existsSync, openAsBlob } from 'node:fs'
+import { openAsBlob } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { basename, dirname } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
@@ -30,7 +30,7 @@ import { planOfFlags, type PlanFlags } from '../input/plan-flags.ts'
 import { fit, pad } from '../output/terminal.ts'
 import type { IntoFlags } from './record-into.ts'
 import { firstSignal } from './signals.ts'
-import { writeTaskFile } from './task-files.ts'
+import { requireNewFile, writeTaskFile } from './task-files.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 import { IMPORT_LIMITS } from '../../../shared/input-limits.ts'
 import { parseJson } from '../../../shared/json-text.ts'
@@ -58,7 +58,7 @@ const MAX_OF_RECORDING = 2 ** 28
 export async function record(given: string, flags: RecordFlags): Promise<number> {
   const target = readTargetUrl(given)
   if (!target.ok) throw new AppError('bad-input', target.message, { hint: target.hint })
-  if (flags.har !== undefined) requireFree(flags.har)
+  if (flags.har !== undefined) requireNewFile(flags.har)
   await requireUsable(flags)
   const credentials = await accountOfFlags(flags)
   const [{ findBrowser }, { openBrowser }, { MAX_REQUESTS }, { recordSite }] = await Promise.all([
@@ -111,7 +111,7 @@ export async function importRecording(source: string, flags: ReplayFlags): Promi
 /** Finds mistakes in the flags before anything is recorded or sent. */
 async function requireUsable(flags: ReplayFlags): Promise<void> {
   const { output, into } = flags
-  if (output !== undefined) requireFree(output)
+  if (output !== undefined) requireNewFile(output)
   planOfFlags(flags)
   if (into !== undefined) await (await import('./record-into.ts')).requireDestination({ ...flags, into })
 }
@@ -171,11 +171,6 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
 
 function withUsers(spec: RecordedTask['spec'], users: string | null): RecordedTask['spec'] {
   return users === null ? spec : { ...spec, data: { users: { ...spec.data!['users']!, csv: users } } }
-}
-
-function requireFree(file: string): void {
-  if (existsSync(file))
-    throw new AppError('bad-input', `${file} already exists.`, { hint: 'Choose another name, e.g. -o other.yaml' })
 }
 
 const ORIGINS: Record<ReviewItem['origin'], string> = {

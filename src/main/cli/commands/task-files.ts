@@ -5,6 +5,7 @@ import { dirname } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { withoutGaps } from '../../../shared/imports/marks.ts'
 import { IMPORT_FORMATS } from '../../../shared/task/import-record.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import { warningText } from '../../../shared/task/running/prepared-task.ts'
 import { dropFlags, unusedDrops } from '../../task-files/sources/left-out.ts'
 import { AppError } from '../../../shared/errors.ts'
@@ -26,11 +27,11 @@ import { terminalLanguage } from '../../config/language.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import type { Message } from '../../../shared/messages/message.ts'
-import { flagWarning } from '../input/unused-flags.ts'
+import { flagWarning, OF_CHAINS } from '../input/unused-flags.ts'
 import { linesForEditors } from '../output/editor-files.ts'
 import { exitCodeOfSignal } from '../output/exit-codes.ts'
 import { words } from '../output/words.ts'
-import { chainsOfFlags, download, finishedChains, sentHeaders, type ChainsFlags } from './import-chains.ts'
+import { chainsOfFlags, download, finishedChains, headersOf, sentHeaders, type ChainsFlags } from './import-chains.ts'
 import { stopOnSignal } from './signals.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
@@ -40,8 +41,6 @@ export interface ImportFlags extends FileFlags, ChainsFlags {
 }
 
 const OTHER_NAME = 'Choose another name, e.g. -o other.yaml'
-/** Without `--correlate`, these flags apply only to the chains of an OpenAPI document. */
-const OF_CHAINS = ['try', 'user', 'login', 'insecure', 'name', 'users', 'ramp', 'duration', 'threshold'] as const
 const FORMATS = [...IMPORT_FORMATS, 'auto'] as const
 
 /**
@@ -53,7 +52,7 @@ export async function importFile(words: readonly [string, string?], flags: Impor
   if (words[1] === undefined && FORMATS.some((one) => one === source) && !existsSync(source))
     throw new AppError('bad-input', 'The file to import is missing.', { hint: `Write stampede import ${source} FILE.` })
   const known = knownFormat(format)
-  if (flags.output !== undefined) requireNewFile(flags.output, OTHER_NAME)
+  if (flags.output !== undefined) requireNewFile(flags.output)
   const stop = new AbortController()
   const access = {
     ...(await chainsOfFlags(flags, stop.signal)),
@@ -77,7 +76,9 @@ export async function importFile(words: readonly [string, string?], flags: Impor
     flags.output === undefined ? '.' : dirname(flags.output),
   )
   const { spec, accounts } =
-    imported.isTried === undefined ? { spec: placed, accounts: null } : await finishedChains(placed, flags)
+    imported.isTried === undefined
+      ? { spec: withHeaders(placed, imported, flags), accounts: null }
+      : await finishedChains(placed, flags)
   const text = taskYaml(spec)
   if (flags.output === undefined) process.stdout.write(text)
   else await writeTaskFile(flags.output, text, OTHER_NAME)
@@ -89,18 +90,24 @@ export async function importFile(words: readonly [string, string?], flags: Impor
   return 0
 }
 
+/** Single requests get the headers as they are typed. */
+function withHeaders(spec: TaskSpec, { format }: Imported, flags: ImportFlags): TaskSpec {
+  return format === 'openapi' && flags.header !== undefined ? { ...spec, headers: headersOf(flags) } : spec
+}
+
 /** The format is known only after reading the file. A task file has none. */
 function unusedImportFlags(
   { format, spec, isTried, unused: { values, files } }: ImportedFile,
   flags: ImportFlags,
 ): Message[] {
   const { csv, server, select, env, thinkTime } = flags
-  const ofChains = OF_CHAINS.filter((flag) => flags[flag] !== undefined && isTried === undefined)
+  const ofChains =
+    isTried === undefined && flags.single !== true ? OF_CHAINS.filter((flag) => flag.slice(2) in flags) : []
   const isOneOf = (...formats: Imported['format'][]): boolean => formats.includes(format)
   const hasVariables =
     spec.env !== undefined || isPostmanLike(format) || isOneOf('insomnia', 'artillery', 'jmeter', 'taurus')
   const unused = [
-    ...ofChains.map((flag) => `--${flag}`),
+    ...ofChains,
     flags.single === true && format !== 'openapi' && '--single',
     csv !== undefined && !isPostmanLike(format) && isTried === undefined && '--csv',
     server !== undefined && format === undefined && '--server',
@@ -142,7 +149,9 @@ function printNotes(
   for (const { what, sentence } of notesByReason(skipped, language)) print(`  ${what}: ${sentence}`)
   const gaps = skipped.filter(({ what, gap }) => gap !== undefined && !drop.includes(what))
   if (gaps.length > 0) print(translate(language, msg('gaps.ofImport', { flags: dropFlags(gaps) })))
-  if (secretsOfFiles.length > 0) print(word('secretsWritten', { names: secretsOfFiles.join(', ') }))
+  const ofHeaders = Object.keys(spec.env ?? {}).filter((name) => isTried !== undefined && spec.env![name] !== '')
+  const secrets = [...new Set([...secretsOfFiles, ...ofHeaders])]
+  if (secrets.length > 0) print(word('secretsWritten', { names: secrets.join(', ') }))
   if (accounts !== null) print(word('accountsWritten', { file: accounts }))
   if (isTried === false) print(word('tryChains'))
   if (format !== undefined) print(word('differences', { topic: topicOf(linkOfImport(format)) }))
@@ -160,7 +169,7 @@ export async function writeTaskFile(file: string, text: string, otherName: strin
 }
 
 /** Throws AppError `bad-input`. */
-export function requireNewFile(file: string, hint: string): void {
+export function requireNewFile(file: string, hint: string = OTHER_NAME): void {
   if (existsSync(file)) throw new AppError('bad-input', `${file} already exists, so nothing was written.`, { hint })
 }
 

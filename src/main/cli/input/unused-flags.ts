@@ -32,6 +32,18 @@ const OF_REDIS = ['--namespace', '--secret-file', '--redis-ca']
 const OF_MASTER = ['--priority', '--rebalance', '--strategy']
 const OF_LOAD_NODE = ['--max-rate', '--node-max-in-flight']
 const OF_K6_SUMMARY = ['--no-summary', '--summary-mode', '--summary-time-unit', '--summary-trend-stats']
+/** Without `--correlate`, these flags of `import` apply only to the chains of an OpenAPI document. */
+export const OF_CHAINS: string[] = [
+  '--try',
+  '--user',
+  '--login',
+  '--insecure',
+  '--name',
+  '--users',
+  '--ramp',
+  '--duration',
+  '--threshold',
+]
 const OF_PASSWORD = ['--password-env', '--password-file']
 
 /** If several rows apply to a flag, the first gives the reason. */
@@ -108,6 +120,14 @@ export const UNUSED_FLAGS: readonly UnusedFlags[] = [
   { commands: ['history', 'trend'], flags: ['--lang'], ...beside('--json') },
   { commands: ['import'], flags: ['--env', '--csv', '--config', '--lang'], ...beside('--correlate') },
   { commands: ['import'], flags: ['--try', '--single', '--header', '--login'], ...beside('--correlate') },
+  {
+    commands: ['import'],
+    flags: ['--user'],
+    ...beside('--csv'),
+    when: (flags) => 'csv' in flags && !('correlate' in flags),
+  },
+  { commands: ['import'], flags: OF_CHAINS, ...beside('--single') },
+  { commands: ['import'], flags: ['--csv-encoding'], ...without('--csv') },
   { commands: ['import'], flags: ['--into'], ...without('--correlate') },
   { commands: RECORDS, flags: ['--scenario', '--choose', '--after', '--add-scenario'], ...without('--into') },
   { commands: RECORDS, flags: ['--choose', '--after'], ...beside('--add-scenario') },

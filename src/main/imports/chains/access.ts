@@ -38,7 +38,9 @@ export function accessOf({ chains = {}, line, environments, dataFiles }: ImportO
   })
   for (const name of environmentNamesIn(headers)) env[name] ??= ''
   const given = givenValues(environments)
-  const variable = (name: string): string | undefined => env[name] || given[name] || line?.variable?.(name) || undefined
+  // Only the user's own headers read the environment. A description could ask for any variable of it.
+  const variable = (name: string): string | undefined =>
+    env[name] || given[name] || (name in env && line?.variable?.(name)) || undefined
   const caller = new Caller(line, variable, chains.insecure === true)
   caller.credentials = { headers }
   const [file] = dataFiles ?? []

@@ -31,7 +31,7 @@ interface Parts {
 /** Ids lie no deeper in an answer. */
 const MAX_DEPTH = 4
 const MAX_VALUES = 600
-const REASON_FIELD = /message|detail|error|reason|title|msg|description|^loc$/i
+const REASON_FIELD = /message|detail|error|reason|title|msg|description|^(?:loc|pointer|field)$/i
 
 export function failure(why: string): Answer {
   return { ok: false, status: 0, headers: [], body: '', json: undefined, why }
@@ -105,5 +105,6 @@ export function describedAnswer(one: Operation, parts: Parts, sent: ReadonlyMap<
   const json = isEmpty ? samples.exampleOf(jsonMediaOf(one, document)) : shape
   const names = successesOf(one.operation, document).flatMap(({ headers }) => Object.keys(record(headers)))
   const headers = names.map((name) => [name.toLowerCase(), '/text'] as const)
-  return { ok: true, status: 200, headers, body: JSON.stringify(json) ?? '', json, why: '' }
+  const status = Number(Object.keys(record(one.operation['responses'])).find((code) => /^2\d\d$/.test(code)) ?? 200)
+  return { ok: true, status, headers, body: JSON.stringify(json) ?? '', json, why: '' }
 }

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { RE2JS } from 're2js'
 import { isRecord } from '../../../shared/records.ts'
 import { isPasswordName } from '../../../shared/task/secret-names.ts'
@@ -21,7 +22,16 @@ const SAMPLE_OF_UNIQUE = MARK + 'x'.repeat(RANDOM_LETTERS)
 
 const NAME = /^(?:(?:user|login|display|nick|file|tag)?name|title|slug|login|label|e?mail(?:address)?|path)$/
 const TEXTS = [/^(?:description|body|content|text|comment|notes?|summary|message)$/, /^(?:title|label|\w+name)$/]
+/** Such a field may identify its record. With its example, a server that upserts would change a record of somebody else. */
+const KEY = /(?:sku|code|number|ref|reference|serial|isbn|handle|key|identifier|alias|domain|host|phone|plate)$/
+/** Such a field chooses among values that the server knows, so it keeps its example. */
+const CHOICE =
+  /(?:type|kind|status|state|currency|language|locale|country|format|mode|level|role|zone|version|unit|method|provider)(?:code)?$/
+const ENVELOPE = /^(?:data|attributes|fields)$/
 const MAX_DEPTH = 6
+/** No description can contain it, so none can name a variable, such as one of the user's environment. */
+const SECRET_MARK = randomUUID()
+const VARIABLE = new RegExp(`("?)⟦${SECRET_MARK}([^⟦⟧]+)⟧("?)`, 'g')
 
 /** Whether a field usually names its own record. */
 export function isOwnName(field: string): boolean {
@@ -30,12 +40,16 @@ export function isOwnName(field: string): boolean {
 
 /** Stands for a variable until the body is written, because braces in a value would be sent as they are. */
 export function variable(content: string): string {
-  return `⟦${content}⟧`
+  return `⟦${SECRET_MARK}${content}⟧`
 }
 
 /** Replaces what {@link variable} has left in a text. Only JSON has types. */
 export function withBraces(written: string): string {
-  return written.replace(/"⟦((?:json|int) [^⟦⟧]+)⟧"/g, '{{$1}}').replace(/⟦(?:json )?([^⟦⟧]+)⟧/g, '{{$1}}')
+  return written.replace(VARIABLE, (_, before: string, content: string, after: string) =>
+    before && after && /^(?:json|int) /.test(content)
+      ? `{{${content}}}`
+      : `${before}{{${content.replace(/^json /, '')}}}${after}`,
+  )
 }
 
 export interface BodyWish {
@@ -47,8 +61,8 @@ export interface BodyWish {
   noun: string
   /** For a change: the variable with the record's id. */
   own: string | undefined
-  /** The variable with the id of the record to which a field refers, if the user has one. */
-  reference: (field: string) => string | undefined
+  /** The variable with the id of the record to which a field refers, if the user has one. @param isId the field takes no name. */
+  reference: (field: string, isId: boolean) => string | undefined
 }
 
 export class BodyValues {
@@ -56,10 +70,12 @@ export class BodyValues {
   readonly unique = new Set<string>()
   /** The fields that are sent and may refer to another record, although the user has none. */
   readonly open: string[] = []
-  /** The optional fields that are not sent, as {@link plainName} writes them. */
-  readonly unsent = new Set<string>()
+  /** The fields that change if the server names them: they are then sent, or get their example. As {@link plainName} writes them. */
+  readonly askable = new Set<string>()
   /** An id names no record, so the server will probably refuse it. */
   hasMadeUpId = false
+  /** A field that may identify a record has only the value of the description. */
+  hasForeignKey = false
   readonly value: unknown
   readonly #samples: Samples
   readonly #wish: BodyWish
@@ -77,7 +93,7 @@ export class BodyValues {
       return depth >= MAX_DEPTH ? {} : this.#objectOf(schema, example ?? schema.example, depth)
     if (schema.type !== 'array') return this.#scalarOf(schema, name, example)
     const one = name.replace(/s$/, '')
-    const isOfOthers = isIdName(name) && this.#wish.reference(one) === undefined
+    const isOfOthers = isIdName(name) && this.#wish.reference(one, true) === undefined
     const item = this.#samples.schemaOf(...schema.all('items'))
     return isOfOthers || depth >= MAX_DEPTH ? [] : [this.#valueOf(item, one, list(example)[0], depth + 1)]
   }
@@ -92,7 +108,7 @@ export class BodyValues {
     const sent = fields.filter(({ name, field }) => {
       if (this.#wish.optional === 'empty') return false
       if (required.has(name) || name === discriminator?.name || this.#wish.asked.has(plainName(name))) return true
-      this.unsent.add(plainName(name))
+      this.askable.add(plainName(name))
       const { optional } = this.#wish
       if (optional === 'none' || isIdName(name) || field.get('deprecated') === true) return false
       if (optional === 'example') return member(example, name) !== undefined
@@ -108,11 +124,14 @@ export class BodyValues {
   /** A new record gets its names, and a change one text. A single object is an envelope. */
   #usualOf(fields: readonly { name: string; field: Schema }[]): string[] {
     if (fields.length === 1 && fields[0]!.field.type === 'object') return [fields[0]!.name]
+    const envelopes = fields
+      .filter(({ name, field }) => field.type === 'object' && ENVELOPE.test(name))
+      .map(({ name }) => name)
     const texts = fields.filter(({ field }) => field.type === 'string' && !isListed(field)).map(({ name }) => name)
     const first = TEXTS.flatMap((kind) => texts.filter((name) => kind.test(plainName(name)))).slice(0, 1)
     const names = texts.filter((name) => NAME.test(plainName(name)) || name === texts.find(isPasswordName))
-    if (this.#wish.own === undefined) return names.length > 0 ? names : first
-    return first.length > 0 ? first : names.slice(0, 1)
+    if (this.#wish.own === undefined) return [...envelopes, ...(names.length > 0 ? names : first)]
+    return [...envelopes, ...(first.length > 0 ? first : names.slice(0, 1))]
   }
 
   #scalarOf(schema: Schema, name: string, example: unknown): unknown {
@@ -120,16 +139,27 @@ export class BodyValues {
     const sample = example ?? this.#samples.plainValue(schema, name) ?? 'string'
     if (isListed(schema) || schema.type === 'boolean') return schema.example ?? false
     const isOwn = ID_FIELDS.includes(plainName(name)) || refersTo(name, noun)
-    const known = isOwn ? (isIdName(name) ? own : undefined) : reference(name)
+    const known = isOwn
+      ? isIdName(name)
+        ? own
+        : undefined
+      : reference(name, isIdName(name) || typeof sample !== 'string')
     if (known !== undefined) return variable(schema.type === 'string' ? known : `json ${known}`)
     if (!isOwn) this.open.push(name)
     this.hasMadeUpId ||= !isOwn && isIdName(name)
-    if (typeof sample !== 'string') return isIdName(name) ? variable('int 1000000000 2000000000') : sample
-    return this.#textOf(schema, name, isOwn) ?? sample
+    const plain = plainName(name)
+    const isKey = isOwn || isIdName(name) || (KEY.test(plain) && !CHOICE.test(plain))
+    if (typeof sample !== 'string') return isKey ? randomNumber(schema) : sample
+    const keepsExample = CHOICE.test(plain) || schema.get('default') !== undefined || this.#wish.asked.has(plain)
+    const isFree = (example ?? schema.example) === undefined || TEXTS[0]!.test(plain) || !keepsExample
+    this.askable.add(plain)
+    const made = this.#textOf(schema, name, isKey || NAME.test(plain), isFree)
+    this.hasForeignKey ||= made === undefined && isKey && sample === (example ?? schema.example)
+    return made ?? sample
   }
 
-  /** Undefined if a sample will do. */
-  #textOf(schema: Schema, name: string, isOwn: boolean): string | undefined {
+  /** Undefined if a sample must do. @param isFree the text is made up, unless it has a format. */
+  #textOf(schema: Schema, name: string, isName: boolean, isFree: boolean): string | undefined {
     const [plain, format] = [plainName(name), text(schema.get('format'))]
     if (format?.startsWith('uuid') === true) return variable('uuid')
     if (format === 'date-time' || format === 'date')
@@ -139,9 +169,7 @@ export class BodyValues {
       return `https://example.com/${variable(UNIQUE)}`
     if (isPasswordName(name)) return `Aa1-${variable(UNIQUE)}`
     const isMail = format === 'email' || /e?mail(?:address)?$/.test(plain)
-    const isFree = schema.example === undefined || TEXTS[0]!.test(plain)
-    if (!isMail && !isOwn && !NAME.test(plain) && (format !== undefined || !(isFree || isIdName(name))))
-      return undefined
+    if (!isMail && !isName && (format !== undefined || !isFree)) return undefined
     const min = number(schema.get('minLength')) ?? 0
     const rest = isMail ? '@example.com' : 'x'.repeat(Math.min(1000, Math.max(0, min - SAMPLE_OF_UNIQUE.length)))
     if (!fits(SAMPLE_OF_UNIQUE + rest, schema)) return randomText(schema)
@@ -164,6 +192,12 @@ function fits(sample: string, schema: Schema): boolean {
   } catch {
     return true
   }
+}
+
+/** A number that names no record by chance, as far as the schema allows. */
+function randomNumber(schema: Schema): string {
+  const most = Math.floor(Math.min(number(schema.get('maximum')) ?? Infinity, 2e9))
+  return variable(`int ${Math.min(most, Math.max(Math.ceil(most / 2), number(schema.get('minimum')) ?? 0))} ${most}`)
 }
 
 /** The longest random text that a schema allows, for a name that cannot have the mark. */

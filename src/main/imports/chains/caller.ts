@@ -2,7 +2,8 @@ import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { mapStrings } from '../../../shared/records.ts'
-import { literally } from '../../../shared/task/expressions/template-text.ts'
+import { backoffMs, MAX_RETRY_WAIT_MS, retryRule } from '../../../shared/task/steps/retry.ts'
+import { literally, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import type { AuthSpec, RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -26,10 +27,8 @@ export interface Credentials {
 type Sent = Pick<StepSpec, 'request' | 'auth'>
 
 const NAMED = /\{\{(json )?((?:step|draw|users)\.[\w.-]+)\}\}/g
-const OF_ENVIRONMENT = /\{\{(?:raw |json )?env\.([\w.-]+)\}\}/g
 const MAX_REASON = 200
-const MAX_RETRIES = 3
-const MAX_WAIT_S = 60
+const RETRY = retryRule(true)
 
 /** The values with which an iteration begins. */
 export function newValues(): Values {
@@ -38,7 +37,12 @@ export function newValues(): Values {
 }
 
 export function environmentNamesIn(value: unknown): string[] {
-  return [...JSON.stringify(value).matchAll(OF_ENVIRONMENT)].map(([, name]) => name!)
+  const names: string[] = []
+  mapStrings(value, (text) => {
+    for (const one of variablesOf(text)) if (one.kind === 'env') names.push(one.name)
+    return text
+  })
+  return names
 }
 
 export class Caller {
@@ -73,8 +77,11 @@ export class Caller {
   /** Waits for a rate limit, and renews a login that has expired. Throws AppError `bad-input` if a variable has no value. */
   async send(step: Sent, values: Values = new Map()): Promise<Answer> {
     let answer = await this.sendOnce(step, values)
-    for (let n = 0; answer.status === 429 && n < MAX_RETRIES; n += 1) {
-      await sleep(1000 * Math.min(Number(answerHeader(answer, 'retry-after')) || 2 ** n, MAX_WAIT_S))
+    const statuses = step.request.method === 'DELETE' ? RETRY.statuses : [429]
+    for (let n = 0; statuses.includes(answer.status) && n < RETRY.times; n += 1) {
+      await sleep(
+        Math.min(1000 * Number(answerHeader(answer, 'retry-after')) || backoffMs(RETRY, n, 0.5), MAX_RETRY_WAIT_MS),
+      )
       answer = await this.sendOnce(step, values)
     }
     if (answer.status !== 401 || this.renew === undefined) return answer

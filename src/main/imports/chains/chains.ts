@@ -10,7 +10,7 @@ import type { RequestSpec } from '../../../shared/task/task.ts'
 import { namesLogout } from '../../../shared/task/users/logout.ts'
 import { nameFrom } from '../common/assemble.ts'
 import { FoundAuth } from '../common/auth.ts'
-import { text } from '../common/foreign.ts'
+import { moveUrl, text } from '../common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { readDocument } from '../common/read-document.ts'
 import { openDocument, type OpenApiDocument } from '../openapi/document.ts'
@@ -74,8 +74,10 @@ export async function parseChains(given: OpenApiDocument, options: ImportOptions
   if (sent.size === 0 && !isTried && !access.isGiven) return undefined
   if (sent.size === 0) throw withLeftRecords(nothingWorks(notes), notes)
   notes.add(document.notes)
+  notes.taken.unshift(...document.notes.taken)
   notes.take('chains', { n: sent.size, all: operations.length, transactions })
-  if (login?.step !== undefined) notes.take('login', { name: login.step.request.url.replace(/^\w+:\/\/[^/]*/, '') })
+  if (login?.step !== undefined)
+    notes.take('login', { name: login.step.request.url.replace(`${new URL(description.baseUrl).origin}/`, '/') })
   if (isTried) notes.take('tried', { origin: new URL(description.baseUrl).origin })
   else notes.take('untried')
 
@@ -141,6 +143,11 @@ function reading(url: string): RequestSpec {
   return { method: 'GET', url: literally(url), headers: {} }
 }
 
+/** The address of a description on the server that is tried, which alone gets the login. */
+function onServer(location: string, { baseUrl }: Description): string {
+  return moveUrl(location, new URL(baseUrl).origin)
+}
+
 /** Requests that may show whether a login works. */
 function probesOf(description: Description, location: string | undefined): RequestSpec[] {
   const reads = description.operations.filter(
@@ -149,16 +156,17 @@ function probesOf(description: Description, location: string | undefined): Reque
   const isPersonal = ({ path }: Operation): number =>
     Number(/\b(?:me|user|self|whoami|profile|account)\/?$/i.test(path))
   const paths = reads.toSorted((a, b) => isPersonal(b) - isPersonal(a)).map(({ path }) => description.baseUrl + path)
-  return [...(location === undefined ? [] : [location]), ...paths.slice(0, MAX_PROBES)].map(reading)
+  return [...(location === undefined ? [] : [onServer(location, description)]), ...paths.slice(0, MAX_PROBES)].map(
+    reading,
+  )
 }
 
 /** Many servers describe only what the caller may do. */
 async function downloadedAgain(first: Description, { caller }: Access, options: ImportOptions): Promise<Description> {
-  const isOfServer = new URL(options.location!).origin === new URL(first.baseUrl).origin
-  const answer = isOfServer ? await caller.send({ request: reading(options.location!) }) : undefined
-  if (answer?.ok !== true) {
+  const answer = await caller.send({ request: reading(onServer(options.location!, first)) })
+  if (!answer.ok || /^\s*</.test(answer.body)) {
     if (first.operations.length > 0) return first
-    throw refusal(msg('chains.unreadable', { why: answer?.why ?? '' }), msg('chains.checkLogin'), 'account')
+    throw refusal(msg('chains.unreadable', { why: answer.why }), msg('chains.checkLogin'), 'account')
   }
   const second = describe(await openDocument(await readDocument(answer.body, msg('import.openApi')), options), options)
   requireServer(second, options)
@@ -254,16 +262,19 @@ type Problem =
 
 /** A trial that ends early writes no task, so its error names the records that it has left. */
 function withLeftRecords(error: unknown, { skipped }: ImportNotes): unknown {
-  const names = skipped.flatMap(({ what, sentence }) => (hasReason(sentence, 'left-behind') ? [what] : []))
+  const names = skipped.flatMap(({ what, sentence }) =>
+    hasReason(sentence, 'left-behind', 'list-grown') ? [what] : [],
+  )
   if (names.length === 0) return error
   const message = error instanceof AppError ? errorReason(error) : msg('chains.ended')
   return refusal(message, msg('chains.leftBehind', { names: names.join(', ') }), 'server')
 }
 
 function nothingWorks({ skipped }: ImportNotes): Error {
-  const first = skipped.find(({ sentence }) => hasReason(sentence, 'failed')) ?? skipped[0]
+  const failed = skipped.find(({ sentence }) => hasReason(sentence, 'failed'))
+  const first = failed ?? skipped.find(({ sentence }) => hasReason(sentence, 'not-own', 'no-id')) ?? skipped[0]
   return refusal(
     msg('chains.nothingWorks', { name: first?.what ?? '', why: first ? translate('en', first.sentence) : '' }),
-    msg('chains.giveLogin'),
+    msg(failed === undefined ? 'chains.selectMore' : 'chains.giveLogin'),
   )
 }

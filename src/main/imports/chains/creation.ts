@@ -30,6 +30,8 @@ export interface Creation {
 
 /** Ids of this length are random. */
 const MIN_UNMISTAKABLE = 16
+/** The id in such an answer is often that of a job. */
+const ACCEPTED = 202
 
 /** Creates a record and deletes it again. @param values those of its needs. */
 export async function provenSupply(creation: Creation, values: Values): Promise<{ supply: Supply; answer: Answer }> {
@@ -37,21 +39,30 @@ export async function provenSupply(creation: Creation, values: Values): Promise<
   const { planned, answer } = await records.attempt(
     (variant) => records.plan(source.call, needs, variant, resource),
     values,
+    () => isListed(creation, values),
   )
   const broken = (why: Text): { supply: Supply; answer: Answer } => ({
     supply: brokenSupply(creation, why, planned),
     answer,
   })
+  if (!answer.ok && (answer.status >= 500 || answer.status === 0) && (await isListed(creation, values)))
+    records.noteLeft({ resource, needs, planned, variables: [] }, values)
   if (!answer.ok) return broken(answer.why)
   if (!records.isTried && planned.body?.hasMadeUpId === true) return broken(msg('chains.madeUpId'))
   const maySayNew = source.by !== 'id' || Object.hasOwn(record(source.call.operation['responses']), '201')
-  if (!records.isTried && !maySayNew) return broken(msg('chains.mayNotCreate'))
+  // Without a unique text, the server may answer with a record that it has, as a cart does for the same product.
+  const isNew =
+    source.by === 'id' ||
+    source.by === 'link' ||
+    uniqueOf(planned, values) !== undefined ||
+    needs.some(({ isOwn }) => isOwn)
+  if (!records.isTried && !(maySayNew && isNew)) return broken(msg('chains.mayNotCreate'))
   const supply = await verified(creation, planned, answer, values)
   if (supply === undefined) {
     records.noteLeft({ resource, needs, planned, variables: [] }, values)
     return broken(msg('chains.noId'))
   }
-  const why = records.isTried ? await problemOfLife(creation, supply, values) : undefined
+  const why = records.isTried ? await problemOfLife(creation, supply, values, answer) : undefined
   return { supply: { ...supply, problem: why }, answer }
 }
 
@@ -79,12 +90,14 @@ function uniqueOf({ body }: Planned, values: Values): string | undefined {
 function supplyWith(
   creation: Creation,
   planned: Planned,
-  { places }: CreatedId,
+  { places: ofPath, plain }: CreatedId,
   answer: Answer,
   values: Values,
 ): Supply {
   const { records, resource, needs } = creation
-  const variables = places.map(({ expression }, i) => (expression === undefined ? UNIQUE : creation.variables[i]!))
+  const places = plain === undefined ? ofPath : [plain, ...ofPath]
+  const names = [...(plain === undefined ? [] : [`${creation.variables.at(-1)}_id`]), ...creation.variables]
+  const variables = places.map(({ expression }, i) => (expression === undefined ? UNIQUE : names[i]!))
   const found = places.flatMap(({ expression }, i): [string, string][] =>
     expression === undefined ? [] : [[variables[i]!.slice('step.'.length), expression]],
   )
@@ -131,15 +144,14 @@ async function verified(
     const isUnique = scalar(supply.idsIn(answer, values, 0).at(-1)).includes(unique)
     // Without a trial, a name is only a guess for a parameter that asks for an id.
     const isName = isUnique && (records.isTried || !isIdName(resource.names.at(-1)!))
-    const isSure = isSafe || isName || (id.isSure && source.by !== 'name')
+    const isSure = isSafe || isName || (id.isSure && source.by !== 'name' && answer.status !== ACCEPTED)
     const read =
       records.isTried && resource.read !== undefined
         ? await records.send(records.plan(resource.read, [supply]), withIds(supply, answer, new Map(values)), true)
         : failure('')
     const [shown, created] = [read, answer].map(({ json }) => record(valueOfPath(json, recordIn(json, resource.noun))))
-    const differs = Object.entries(created!).some(
-      ([name, value]) => value === unique && (shown![name] ?? value) !== value,
-    )
+    const named = [...(planned.body?.unique ?? [])].filter((name) => typeof shown![name] === 'string')
+    const differs = named.length > 0 && !read.body.toLowerCase().includes(unique)
     const isSame = read.body.includes(unique) || (!answer.body.includes(unique) && isSameRecord(shown!, created!))
     if (read.ok && !differs && (isSame || isSure)) {
       plausible = supply
@@ -159,9 +171,14 @@ function isSameRecord(shown: Record<string, unknown>, created: Record<string, un
 
 /**
  * Creates a second record beside the first, as a second user would, and deletes both. If both have the same id, the
- * operation gives a record that may have been there before, so that stays.
+ * operation gives a record that may have been there before, so that stays, unless only the first answer says that it is new.
  */
-async function problemOfLife(creation: Creation, supply: Supply, values: Values): Promise<Text | undefined> {
+async function problemOfLife(
+  creation: Creation,
+  supply: Supply,
+  values: Values,
+  first: Answer,
+): Promise<Text | undefined> {
   const { records, resource, needs } = creation
   if (isWithinOwn(resource, needs)) {
     // The record goes with its parent anyway.
@@ -172,7 +189,12 @@ async function problemOfLife(creation: Creation, supply: Supply, values: Values)
   const others = new Map([...values, ...newValues()])
   const second = await records.send(supply.planned, others, true)
   const idsOf = (known: Values): string => JSON.stringify(supply.variables.map((name) => known.get(name)))
-  if (second.ok && idsOf(withIds(supply, second, others)) === idsOf(values)) return msg('chains.sameRecord')
+  if (second.ok && idsOf(withIds(supply, second, others)) === idsOf(values)) {
+    if (first.status !== 201 || second.status === 201)
+      return msg('chains.sameRecord', { id: scalar(values.get(supply.variables.at(-1)!)).slice(0, 8) })
+    await records.remove(supply, values)
+    return msg('chains.merges')
+  }
   const kept = await records.remove(supply, values)
   if (kept === undefined) await addPurges(creation, supply, values)
   if (second.ok) await records.remove(supply, others)
@@ -191,13 +213,33 @@ async function addPurges({ records, purges }: Creation, supply: Supply, values: 
 }
 
 /** Some servers accept the deletion of an id that they do not know. A list decides, because an archived record can still be read. */
-async function isStillThere({ records, resource, needs }: Creation, supply: Supply, values: Values): Promise<boolean> {
-  const hasIds = (call: Call): boolean => call.takes.every((one) => supplyOf(one.resource, needs) !== undefined)
-  const call = resource.lists.map((one) => one.call).find(hasIds) ?? resource.read
-  const answer = call && (await records.send(records.plan(call, [supply]), values, true))
-  return (
-    answer?.ok === true &&
-    answer.body.includes(scalar(values.get(UNIQUE))) &&
-    (supply.planned.body?.unique.size ?? 0) > 0
-  )
+async function isStillThere(creation: Creation, supply: Supply, values: Values): Promise<boolean> {
+  const { records, resource } = creation
+  if (listOf(creation) !== undefined) return isListed(creation, values)
+  const answer = resource.read && (await records.send(records.plan(resource.read, [supply]), values, true))
+  return supply.planned.body?.unique.size !== 0 && showsUnique(answer, values)
+}
+
+async function isListed(creation: Creation, values: Values): Promise<boolean> {
+  const [{ records, needs }, call] = [creation, listOf(creation)]
+  return showsUnique(call && (await records.send(records.plan(call, needs), values, true)), values)
+}
+
+/** A list under an own parent has the parent's unique text too, so it says nothing. */
+function listOf({ resource, needs }: Creation): Call | undefined {
+  const hasIds = ({ takes }: Call): boolean => takes.every((one) => supplyOf(one.resource, needs)?.isOwn === false)
+  return resource.lists.map(({ call }) => call).find(hasIds)
+}
+
+function showsUnique(answer: Answer | undefined, values: Values): boolean {
+  return answer?.ok === true && answer.body.includes(scalar(values.get(UNIQUE)))
+}
+
+/** Whether a record that could not be deleted is still there after the deletion of its parent. It is then reported. */
+export async function outlivesParent(records: Records, supply: Supply, values: Values): Promise<boolean> {
+  const { read } = supply.resource
+  if (!records.isTried || read === undefined || supply.removals.length > 0 || supply.problem !== undefined) return false
+  const { ok } = await records.send(records.plan(read, [supply]), values, true)
+  if (ok) records.noteLeft(supply, values, true)
+  return ok
 }

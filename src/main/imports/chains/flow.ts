@@ -1,4 +1,4 @@
-import { MAX_TRANSACTIONS } from '../../../shared/task/schema/parts/flow-schema.ts'
+import { MAX_NAMED_STEPS, MAX_TRANSACTIONS } from '../../../shared/task/schema/parts/flow-schema.ts'
 import { MAX_STEPS } from '../../../shared/task/steps/steps.ts'
 import type { FlowChoice, FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import { StepNames } from '../common/names.ts'
@@ -35,16 +35,21 @@ interface Transaction {
 export function flowOf(visits: readonly Visit[], calls: readonly Call[], room: number, notes: ImportNotes): Flow {
   const all = transactionsOf(visits, calls)
   const steps = new Steps(room)
+  let [transactions, named] = [0, 0]
+  const hasRoom = (one: Transaction): boolean => {
+    const size =
+      enabledIn(one).length + one.visits.flatMap((visit) => visit.steps).filter(({ problem }) => problem).length
+    if (transactions === MAX_TRANSACTIONS || named + size > MAX_NAMED_STEPS || !steps.addAll(enabledIn(one)))
+      return false
+    ;[transactions, named] = [transactions + 1, named + size]
+    return true
+  }
   // What works gets the room first.
-  const fitting: Transaction[] = []
-  for (const one of all.filter(({ isDisabled }) => !isDisabled))
-    if (fitting.length < MAX_TRANSACTIONS && steps.addAll(enabledIn(one))) fitting.push(one)
+  const fitting = all.filter((one) => !one.isDisabled && hasRoom(one))
   const sent = new Set(fitting.flatMap(enabledIn).map(({ call }) => call))
   for (const { call } of all.filter(({ isDisabled }) => !isDisabled).flatMap(enabledIn))
     if (!sent.has(call)) notes.skip(call.name, 'no-room', { steps: MAX_STEPS, transactions: MAX_TRANSACTIONS })
-  const held = [...fitting]
-  for (const one of all.filter(({ isDisabled }) => isDisabled))
-    if (held.length < MAX_TRANSACTIONS && steps.addAll(enabledIn(one))) held.push(one)
+  const held = [...fitting, ...all.filter((one) => one.isDisabled && hasRoom(one))]
   for (const { planned } of held
     .flatMap((one) => one.visits)
     .flatMap((visit) => visit.steps)
@@ -70,11 +75,21 @@ export function flowOf(visits: readonly Visit[], calls: readonly Call[], room: n
     do: [one, ...(branches.get(one) ?? [])].flatMap(blockOf),
   }))
   return {
-    steps: steps.inOrderOfUse,
+    steps: withoutUnusedIds(steps.inOrderOfUse),
     flow: [...(choose.length === 1 ? choose[0]!.do : [{ choose }]), { pause: PAUSE }],
     sent,
     transactions: fitting.length,
   }
+}
+
+/** A creation may offer a second id, for the fields that refer to its record. */
+function withoutUnusedIds(steps: readonly StepSpec[]): StepSpec[] {
+  const sent = JSON.stringify(steps.map(({ request }) => request))
+  const isUsed = ([name]: [string, string], i: number): boolean =>
+    i > 0 || !name.endsWith('_id') || sent.includes(`step.${name}}}`)
+  return steps.map((step) =>
+    step.extract ? { ...step, extract: Object.fromEntries(Object.entries(step.extract).filter(isUsed)) } : step,
+  )
 }
 
 /** The transaction whose name begins most like that of another. */

@@ -2,6 +2,8 @@ import { decodedIfValid } from '../../../shared/if-valid.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { formatJsonPath, valuesAtPath } from '../../../shared/task/expressions/json-path.ts'
 import { list, record } from '../common/foreign.ts'
+import { namesIn } from '../openapi/document.ts'
+import { isIdName } from '../openapi/made-up-ids.ts'
 import { scalar } from '../openapi/parameters.ts'
 import { answerHeader, isScalar, type Answer } from './answers.ts'
 import type { Resource, Source } from './resources.ts'
@@ -21,6 +23,8 @@ export interface Place {
 /** One place for each parameter of a resource. */
 export interface CreatedId {
   places: Place[]
+  /** The field `id`, if it is none of these. */
+  plain?: Place | undefined
   /** The description or the name leaves no doubt. */
   isSure: boolean
 }
@@ -28,7 +32,7 @@ export interface CreatedId {
 export interface Items {
   /** Of the list. Undefined if a link leads to a single record. */
   path: Path | undefined
-  /** Within an item, for each parameter of the resource. */
+  /** Within an item, in the order of the variables of a supply. */
   fields: Path[]
 }
 
@@ -58,9 +62,9 @@ function inHeader(name: string): Place {
 }
 
 function pointerIn(link: string | undefined): Path | undefined {
-  const pointer = /^\$response\.body#(.*)$/.exec(link ?? '')?.[1]
-  const names = pointer?.split('/').slice(1)
-  return names?.map((name) => (/^\d+$/.test(name) ? Number(name) : name.replaceAll('~1', '/').replaceAll('~0', '~')))
+  return link?.startsWith('$response.body#')
+    ? namesIn(link).map((name) => (/^\d+$/.test(name) ? Number(name) : name))
+    : undefined
 }
 
 function placeOfLink(link: string | undefined): Place | undefined {
@@ -139,11 +143,20 @@ export function createdIds(
     { place: inBody(path), isSure: false },
     ...(unique === undefined || isNumber ? [] : [{ place: UNIQUE, isSure: false }]),
   ].toSorted((a, b) => Number(b.isSure) - Number(a.isSure))
+  const plain = isScalar(record(item)['id']) ? inBody([...path, 'id']) : undefined
   const ofLinks = linked.map((link, i) => placeOfLink(link) ?? leading?.[i])
   return [
     ...(ofLinks.length > 0 && ofLinks.every((place) => place !== undefined) ? [{ places: ofLinks, isSure: true }] : []),
     ...(leading === undefined ? [] : last.map(({ place, isSure }) => ({ places: [...leading, place], isSure }))),
-  ].filter(({ places }) => places.every((place) => isScalar(place.valueIn(answer, unique ?? ''))))
+  ]
+    .filter(({ places }) => places.every((place) => isScalar(place.valueIn(answer, unique ?? ''))))
+    .map((id) => ({
+      ...id,
+      plain:
+        id.places.some((one) => one.expression === plain?.expression) || isIdName(resource.names.at(-1)!)
+          ? undefined
+          : plain,
+    }))
 }
 
 /** The possible places of the ids in a list, the likeliest first. */
@@ -158,9 +171,12 @@ export function listedIds({ json }: Answer, resource: Resource, { linked = [] }:
   const path = listIn(json, resource.noun)
   const [item] = list(path && valueOfPath(json, path))
   if (isScalar(item)) return resource.names.length === 1 ? [{ path, fields: [[]] }] : []
+  const hasId = isScalar(record(item)['id']) && !isIdName(resource.names.at(-1)!)
   const leading = leadingFields(item, resource)
   const fields = fieldsFor(item, resource.names.at(-1)!, resource.noun, isNumber)
-  return leading === undefined ? [] : fields.map(({ name }) => ({ path, fields: [...leading, [name]] }))
+  return leading === undefined
+    ? []
+    : fields.map(({ name }) => ({ path, fields: [...(name !== 'id' && hasId ? [['id']] : []), ...leading, [name]] }))
 }
 
 /** A list under another name counts only if it is the only one. */

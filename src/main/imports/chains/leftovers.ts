@@ -34,20 +34,18 @@ export class Leftovers {
     this.#first = await this.#count([...this.#nouns.keys()])
   }
 
-  /** Disables what leaves records, and reports those that are left. */
+  /** Disables what leaves records, and reports the lists that have grown. */
   async end(visits: readonly Visit[], notes: ImportNotes): Promise<void> {
     const grown = await this.#grownSince(this.#first)
     if (grown.length === 0) return
-    const causes = new Set<Call>()
     const writing = visits.filter(({ supplies }) => supplies.some(({ isOwn }) => isOwn))
     for (const visit of writing.toSorted((a, b) => withNeeds(a.supplies).length - withNeeds(b.supplies).length))
-      if (brokenIn(visit.supplies) === undefined) for (const call of await this.#examine(visit, grown)) causes.add(call)
-    for (const [call, count] of await this.#count([...causes]))
-      notes.skip(`${call.name} (+${count - this.#first.get(call)!})`, 'left-behind')
+      if (brokenIn(visit.supplies) === undefined) await this.#examine(visit, grown)
+    for (const [call, count] of await this.#count(grown))
+      if (count > this.#first.get(call)!) notes.skip(`${call.name} (+${count - this.#first.get(call)!})`, 'list-grown')
   }
 
-  /** Returns the lists that a visit makes longer. */
-  async #examine({ supplies, steps }: Visit, lists: readonly Call[]): Promise<Call[]> {
+  async #examine({ supplies, steps }: Visit, lists: readonly Call[]): Promise<void> {
     const before = await this.#count(lists)
     const suspects: VisitStep[] = []
     await this.#records.within(supplies, 0, async (values: Values) => {
@@ -58,11 +56,10 @@ export class Leftovers {
       }
     })
     const grown = await this.#grownSince(before)
-    if (grown.length === 0) return []
+    if (grown.length === 0) return
     const why = msg('chains.leaves', { name: grown[0]!.name })
     for (const step of suspects) step.problem = { reason: 'failed', why }
     if (suspects.length === 0) supplies.findLast(({ isOwn }) => isOwn)!.problem = why
-    return grown
   }
 
   async #grownSince(before: Counts): Promise<Call[]> {

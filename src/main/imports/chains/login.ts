@@ -1,5 +1,6 @@
 import type { ChainsInput } from '../../../shared/contract/contract.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { mapStrings } from '../../../shared/records.ts'
 import { formatJsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { isPasswordName, isSecretHeader, isSecretName } from '../../../shared/task/secret-names.ts'
@@ -10,6 +11,7 @@ import { preferredType } from '../openapi/body.ts'
 import type { Operation } from '../openapi/operations.ts'
 import type { RequestParts } from '../openapi/parameters.ts'
 import { describedAnswer, answerHeader, scalarsIn, type Answer } from './answers.ts'
+import { variable, withBraces } from './bodies.ts'
 import type { Caller, Credentials } from './caller.ts'
 import { valueOfPath } from './ids.ts'
 import { templateOf } from './resources.ts'
@@ -101,7 +103,12 @@ export async function triedLogin(
     return guarded.length === 0
   }
   const candidates = candidatesOf(account, parts)
-  for (const { step } of candidates) {
+  const isOwn = ({ step }: Candidate): boolean =>
+    parts.input.login !== undefined || step.request.url.startsWith(`${new URL(parts.baseUrl).origin}/`)
+  const { url } = candidates[0]?.step.request ?? {}
+  if (url !== undefined && !candidates.some(isOwn))
+    throw refusal(msg('chains.loginElsewhere', { url }), msg('chains.nameLogin', { url }), 'login')
+  for (const { step } of candidates.filter(isOwn)) {
     const logIn = async (token?: Token): Promise<Answer> => {
       const { credentials } = caller
       caller.credentials = given
@@ -179,8 +186,8 @@ function waysOf({ security: { definitions } }: LoginParts): Credentials[] {
 }
 
 function candidatesOf(account: Account, parts: LoginParts): Candidate[] {
-  const [name, password] = [`{{${account.name}}}`, `{{${account.password}}}`]
-  const urlOf = (written: string): string => literally(URL.parse(written, `${parts.baseUrl}/`)?.href ?? written)
+  const [name, password] = [variable(account.name), variable(account.password)]
+  const urlOf = (written: string): string => URL.parse(written, `${parts.baseUrl}/`)?.href ?? written
   const form = { grant_type: 'password', username: name, password }
   const { login } = parts.input
   if (login !== undefined)
@@ -233,7 +240,7 @@ function candidateOf(
   const pieces = templateOf(operation, parts).split(/\{([^{}]+)\}/)
   const isOfUser = pieces.length === 1 || (pieces.length === 3 && userFieldIn([pieces[1]!]) !== undefined)
   if (fields === undefined || !isOfUser) return undefined
-  const url = literally(baseUrl) + pieces.map((piece, i) => (i === 1 ? name : literally(piece))).join('')
+  const url = baseUrl + pieces.map((piece, i) => (i === 1 ? name : piece)).join('')
   return { operation, step: loginStep(url, fields, !/form/i.test(type)) }
 }
 
@@ -242,5 +249,6 @@ function loginStep(url: string, fields: Record<string, unknown>, isJson: boolean
   const content = isJson
     ? { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(fields) }
     : { headers: {}, form }
-  return { name: 'login', once: 'user', request: { method: 'POST', url, ...content } }
+  const request = mapStrings({ method: 'POST', url, ...content }, (one) => withBraces(literally(one)))
+  return { name: 'login', once: 'user', request }
 }

@@ -20,7 +20,7 @@ export interface Supply {
   planned: Planned
   /** The records that its step needs. */
   needs: Supply[]
-  /** They hold its ids, one for each parameter of the resource. */
+  /** They hold its ids, one for each parameter of the resource. If none of these is its field `id`, that comes first. */
   variables: string[]
   /** The values of the variables. @param sample which item of a list, from 0 to 1. */
   idsIn: (answer: Answer, values: Values, sample: number) => unknown[]
@@ -36,7 +36,14 @@ export interface Supply {
 
 /** The supplies with all that they need, each after its needs. */
 export function withNeeds(supplies: readonly Supply[]): Supply[] {
-  return [...new Set(supplies.flatMap((one) => [...withNeeds(one.needs), one]))]
+  const all = new Set<Supply>()
+  const add = (one: Supply): void => {
+    if (all.has(one)) return
+    one.needs.forEach(add)
+    all.add(one)
+  }
+  supplies.forEach(add)
+  return [...all]
 }
 
 export function supplyOf(resource: Resource, supplies: readonly Supply[]): Supply | undefined {
@@ -93,13 +100,15 @@ export class Records {
       ...variant,
       noun: (creates ?? changed?.resource)?.noun ?? '',
       own: changed?.variables.at(-1),
-      reference: (field) =>
-        withNeeds(supplies)
-          .find(({ resource }) => refersTo(field, resource.noun))
-          ?.variables.at(-1),
+      reference: (field, isId) => {
+        const { resource, variables = [] } = withNeeds(supplies).find((one) => refersTo(field, one.resource.noun)) ?? {}
+        return variables.at(isId && variables.length > (resource?.names.length ?? 0) ? 0 : -1)
+      },
     }
     const variablesOf = (resource: Resource): string[] =>
-      resource === creates ? [UNIQUE] : (supplyOf(resource, supplies) ?? supplies.at(-1)!).variables
+      resource === creates
+        ? [UNIQUE]
+        : (supplyOf(resource, supplies) ?? supplies.at(-1)!).variables.slice(-resource.names.length)
     const planned = plannedStep(call, variablesOf, wish, this.#parts)
     return creates === undefined ? planned : { ...planned, step: { ...planned.step, thinkTime: AFTER_CREATION } }
   }
@@ -126,26 +135,35 @@ export class Records {
         msg('chains.checkServer'),
         'server',
       )
-    if (answer.ok && planned.step.thinkTime !== undefined) await sleep(SETTLE_MS)
-    return answer
+    const isCreated = planned.step.thinkTime !== undefined && (answer.ok || answer.status === 303)
+    if (isCreated) await sleep(SETTLE_MS)
+    return isCreated ? { ...answer, ok: true } : answer
   }
 
   /**
    * Sends a step. If its body is refused, tries it with the fields that the server names, then with more and with fewer
    * fields. Returns the attempt that has worked, or else the last that the server's reasons have led to.
+   * @param isSaved whether an attempt has had its effect, although the server has failed.
    */
-  async attempt(plan: (variant: Variant) => Planned, values: Values): Promise<{ planned: Planned; answer: Answer }> {
+  async attempt(
+    plan: (variant: Variant) => Planned,
+    values: Values,
+    isSaved?: () => Promise<boolean>,
+  ): Promise<{ planned: Planned; answer: Answer }> {
     const seen = new Set<string>()
     let result: { planned: Planned; answer: Answer } | undefined
     for (const optional of [undefined, 'all', 'example', 'none', 'empty'] as const) {
+      // Some servers fail on a made-up value that the description demands, although they need none.
+      if (optional === 'empty' && (result!.answer.status !== 500 || result!.planned.body!.hasMadeUpId)) break
       const asked = new Set<string>()
       for (let n = 0; n <= (optional === undefined ? MAX_REPAIRS : 0); n += 1) {
         const planned = plan({ ...(optional && { optional }), asked })
-        if (seen.size === seen.add(JSON.stringify(planned.step)).size) break
+        if (seen.size === seen.add(JSON.stringify(planned.step)).size || (result && planned.hasForeignId)) break
         const answer = await this.send(planned, values)
         if (answer.ok || optional === undefined) result = { planned, answer }
         if (answer.ok || planned.body === undefined || !mayBeOfBody(answer)) return result!
-        for (const word of wordsIn(answer)) if (planned.body.unsent.has(word)) asked.add(word)
+        if (answer.status >= 500 && (await isSaved?.()) === true) return { planned, answer }
+        for (const word of wordsIn(answer)) if (planned.body.askable.has(word)) asked.add(word)
       }
     }
     return result!
@@ -197,8 +215,9 @@ export class Records {
   noteLeft(
     { resource, needs, planned, variables }: Pick<Supply, 'resource' | 'needs' | 'planned' | 'variables'>,
     values: Values,
+    outlivesParent = false,
   ): void {
-    if (!this.isTried || isWithinOwn(resource, needs)) return
+    if (!this.isTried || (isWithinOwn(resource, needs) && !outlivesParent)) return
     // An id may be a secret, such as that of a token.
     const unique = planned.body?.unique.size ? scalar(values.get(UNIQUE)) : ''
     const ids = variables.flatMap((name) => (values.has(name) ? [scalar(values.get(name))] : [])).join('/')

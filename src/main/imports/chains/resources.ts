@@ -1,9 +1,7 @@
 import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { READING_METHODS } from '../../../shared/task/import-record.ts'
-import { decodedIfValid } from '../../../shared/if-valid.ts'
 import { percentEncoded, record, text } from '../common/foreign.ts'
-import { namesReading } from '../common/reading-names.ts'
-import type { OpenApiDocument } from '../openapi/document.ts'
+import { namesIn, type OpenApiDocument } from '../openapi/document.ts'
 import { isIdName } from '../openapi/made-up-ids.ts'
 import { parametersIn, successesOf, type Operation } from '../openapi/operations.ts'
 import { scalar } from '../openapi/parameters.ts'
@@ -56,6 +54,8 @@ interface Parts {
 const PARAMETER = /\{([^{}]{1,100})\}/g
 /** As in `/users/by-name/{name}`. */
 const NAMES_ID = /^(?:by[-_]?)?(?:id|name|uuid|uid|slug)$/i
+/** A POST of this name only reads. One such as `check-out` or `read-all` does not. */
+const SEARCH = /^_?(?:search|query|filter|find|list|count|lookup|paginate)$/i
 const NEXT_PARAMETER = /^(?:\/|&[^=]+=)\{\}/
 
 export function keyOf(template: string): string {
@@ -120,7 +120,7 @@ function callOf(one: Operation, template: string, ends: ReadonlySet<string>, kno
     takes.push({ names, resource: known.getOrInsert(key, { key, names, noun, parent, creators: [], lists: [] }) })
   }
   const isOfRecord = takes.at(-1)?.resource.key === keyOf(template)
-  const isSearch = one.method === 'POST' && !isOfRecord && namesReading(segmentsOf(template).at(-1) ?? '')
+  const isSearch = one.method === 'POST' && !isOfRecord && SEARCH.test(segmentsOf(template).at(-1) ?? '')
   // In `/lists` and `/lists/{id}`, the word is a noun.
   const isReading = READING_METHODS.has(one.method) || (isSearch && !ends.has(`${keyOf(template)}/{}`))
   return { ...one, template, takes, isOfRecord, isReading }
@@ -174,8 +174,8 @@ function addByLinks(calls: readonly Call[], document: OpenApiDocument): void {
 
 /** `#/paths/~1orders~1{id}/get` becomes `GET /orders/{id}`. */
 function nameIn(operationRef: unknown): string {
-  const [, path = '', method = ''] = /#\/paths\/([^/]+)\/(\w+)$/.exec(text(operationRef) ?? '') ?? []
-  return `${method.toUpperCase()} ${(decodedIfValid(path) ?? path).replaceAll('~1', '/').replaceAll('~0', '~')}`
+  const [, path = '', method = ''] = namesIn(text(operationRef)?.replace(/^.*#/, '#') ?? '')
+  return `${method.toUpperCase()} ${path}`
 }
 
 /** `POST /user/repos` creates `/repos/{owner}/{repo}`, if both answer with the same schema. */

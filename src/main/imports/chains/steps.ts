@@ -16,7 +16,7 @@ export interface Planned {
   call: Call
   step: StepSpec
   body: BodyValues | undefined
-  /** The ids in its headers or query are made up, so it may change a record of somebody else. */
+  /** An id or a key that it sends is from the description, so it may change a record of somebody else. */
   hasForeignId: boolean
 }
 
@@ -62,7 +62,7 @@ export function plannedStep(
   const sent = body && withBodyTexts(body, (written) => withBraces(inner.inserted(written)))
   const request = requestOf(call, of.baseUrlOf(call), { target, headers, cookies, body: sent }, secured, parts)
   if (request.headers['Accept'] === of.commonHeaders['Accept']) delete request.headers['Accept']
-  const hasForeignId = !call.isReading && ids.length + inner.names.length > 0
+  const hasForeignId = !call.isReading && (ids.length + inner.names.length > 0 || values?.hasForeignKey === true)
   return { call, step: { name: call.name, ...of.authorized(request, call) }, body: values, hasForeignId }
 }
 

@@ -6,7 +6,7 @@ import { parametersIn } from '../openapi/operations.ts'
 import { isScalar, type Answer } from './answers.ts'
 import { isOwnName, MARK } from './bodies.ts'
 import type { Values } from './caller.ts'
-import { brokenSupply, provenSupply, type Creation } from './creation.ts'
+import { brokenSupply, outlivesParent, provenSupply, type Creation } from './creation.ts'
 import { listedIds, valueOfPath, type Items } from './ids.ts'
 import { brokenIn, isWithinOwn, supplyOf, withNeeds, wordsIn, type Records, type Supply } from './records.ts'
 import type { Call, Resource, Source } from './resources.ts'
@@ -102,7 +102,7 @@ export class Supplies {
     const records = this.#records
     const parents = await this.of(source.call, 'own', source.by === 'id' ? resource : undefined)
     if (parents === undefined || (source.by === 'id' && this.#isNumber(resource))) return undefined
-    const mayStay = isWithinOwn(resource, parents) && !reachesElsewhere(source.call)
+    const mayStay = isWithinOwn(resource, parents)
     const first = records.plan(source.call, parents, {}, resource)
     if ((resource.remove === undefined && !mayStay) || first.hasForeignId || records.problemOf(first) !== undefined)
       return undefined
@@ -119,8 +119,14 @@ export class Supplies {
         isNumber: this.#isNumber(resource),
       }
       if (brokenIn(needs) !== undefined) return { supply: { ...brokenSupply(creation, ''), problem: undefined } }
-      const { result, kept } = await records.within(needs, 0, (values) => provenSupply(creation, values))
+      if (reachesElsewhere(source.call)) return { supply: brokenSupply(creation, msg('chains.elsewhere')) }
+      const { result, kept } = await records.within(needs, 0, async (values) => ({
+        ...(await provenSupply(creation, values)),
+        values,
+      }))
       if (result === undefined) return { supply: brokenSupply(creation, msg('chains.noRecord')) }
+      if (await outlivesParent(records, result.supply, result.values))
+        return { supply: { ...result.supply, problem: msg('chains.notDeleted', { why: msg('chains.stillThere') }) } }
       const problem = kept && msg('chains.notDeleted', { why: kept.why })
       return { ...result, supply: { ...result.supply, problem: result.supply.problem ?? problem } }
     }

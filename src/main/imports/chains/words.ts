@@ -1,3 +1,5 @@
+import { singular } from '../common/names.ts'
+
 /** Compares the names in paths, parameters and schemas, which differ in case, separators and number. */
 
 /** `user_id`, `userId` and `User-ID` become `userid`. */
@@ -12,9 +14,7 @@ export function wordsOfName(name: string): string[] {
 
 /** `api-keys` becomes `apikey`, and `policies` `policy`. */
 export function nounOf(segment: string): string {
-  return plainName(segment)
-    .replace(/ies$/, 'y')
-    .replace(/(?<=ss|ch|sh|x|status|alias)es$|(?<![su]|alia)s$/, '')
+  return singular(plainName(segment))
 }
 
 /** The fields that identify a record, the likeliest first. */

@@ -71,3 +71,10 @@ export function free(base: string, isTaken: (name: string) => boolean): string {
   for (let n = 2; isTaken(name); n += 1) name = `${base}_${n}`
   return name
 }
+
+/** `orders` becomes `order`, and `queries` `query`. */
+export function singular(word: string): string {
+  return word
+    .replace(/(?<!mov|cook|ser|spec)ies$/, 'y')
+    .replace(/(?<=ss|tch|nch|sh|x|status|alias)es$|(?<=\w[^s])(?<!statu|alia)s$/, '')
+}

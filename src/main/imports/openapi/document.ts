@@ -77,7 +77,8 @@ function valueAt(root: Foreign, reference: string): unknown {
   return at
 }
 
-function namesIn(reference: string): string[] {
+/** The parts of a JSON pointer. */
+export function namesIn(reference: string): string[] {
   return reference
     .split('/')
     .slice(1)

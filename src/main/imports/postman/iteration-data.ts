@@ -24,6 +24,7 @@ export function firstRows(
   content: string,
   delimiter: Delimiter | null,
   written: string,
+  asText = false,
 ): { rows: Foreign[]; shortened: string[] } {
   const start = content.slice(0, SAMPLE_CHARACTERS)
   if (delimiter === null) {
@@ -39,7 +40,8 @@ export function firstRows(
       numbers.every((one) => quoted.has(one)) || numbers.some((one) => quoted.has(one) && String(Number(one)) !== one)
     )
   })
-  const cell = (value = '', i: number): unknown => (!isText[i] && isNumberText(value) ? Number(value) : value)
+  const cell = (value = '', i: number): unknown =>
+    !asText && !isText[i] && isNumberText(value) ? Number(value) : value
   const columns = columnsOf(names)
   return {
     rows: rows.map((row) => Object.fromEntries(columns.map((name, i) => [name, cell(row[i], i)]))),

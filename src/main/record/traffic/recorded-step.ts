@@ -5,7 +5,8 @@ import { hasErrors, reportsFailure } from './json-results.ts'
 import { headerOf, type Answer, type RecordedRequest } from './recorded-request.ts'
 import { otherRedirect, redirectQuery, refusalIn } from './refusals.ts'
 import type { Place, RequestPlaces } from './request-places.ts'
-import { singular, variableName, type Piece } from './text.ts'
+import { singular } from '../../imports/common/names.ts'
+import { variableName, type Piece } from './text.ts'
 
 /** A recorded request that becomes a step of the task, with its values and its response in the replay. */
 export interface Step {

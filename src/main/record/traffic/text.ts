@@ -18,11 +18,6 @@ export function placesOfWord(value: string, text: string): number[] {
   return places
 }
 
-/** `orders` becomes `order`, and `queries` `query`. */
-export function singular(word: string): string {
-  return word.replace(/(?<!mov|cook|ser|spec)ies$/, 'y').replace(/(?<=ss)es$|(?<=\w[^s])s$/, '')
-}
-
 /** A name for a variable. */
 export function variableName(text: string): string {
   const name = text.replace(/\W+/g, '_').replace(/^_+|_+$/g, '')

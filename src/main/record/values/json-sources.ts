@@ -2,7 +2,8 @@ import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { leafFieldName, type JsonKey, type JsonValues, type Leaf } from '../traffic/json-leaves.ts'
 import type { Place } from '../traffic/request-places.ts'
 import { source, type Searched, type Source } from './source.ts'
-import { isWord, singular } from '../traffic/text.ts'
+import { singular } from '../../imports/common/names.ts'
+import { isWord } from '../traffic/text.ts'
 
 /** Finds a value in JSON responses, and checks whether its field name matches the place where the request sends it. */
 

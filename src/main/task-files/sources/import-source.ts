@@ -17,6 +17,7 @@ import { MAX_OF_RECORDING, readNamed, unreadableFileReason } from './named-files
 /** Reads the input of an import (a file, standard input or a URL), and files that an OpenAPI document refers to. */
 
 const DOWNLOAD_TIMEOUT_MS = 60_000
+const MAX_REDIRECTS = 5
 const MAX_DOWNLOADED_BYTES = 32 * 2 ** 20
 
 export function isUrl(source: string): boolean {
@@ -77,7 +78,7 @@ export function lineToServer(settings: Omit<Line, 'send'>): Line {
 }
 
 /** Throws an Error whose message can follow "Cannot download URL:". */
-async function download(url: string, sent: Record<string, string>): Promise<string> {
+async function download(url: string, sent: Record<string, string>, redirects = 0): Promise<string> {
   const { username, password } = URL.parse(url) ?? {}
   // Refuse a URL with a login before fetch() does, because the error of fetch() would show the password.
   if (username !== '' || password !== '') throw new Error('the URL is invalid or contains a login')
@@ -88,6 +89,9 @@ async function download(url: string, sent: Record<string, string>): Promise<stri
       redirect: Object.keys(sent).length > 0 ? 'manual' : 'follow',
       signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS),
     })
+    const next = URL.parse(headers.get('location') ?? '', url)
+    if (status >= 300 && status < 400 && next?.origin === new URL(url).origin && redirects < MAX_REDIRECTS)
+      return await download(next.href, sent, redirects + 1)
     const chunks: Uint8Array<ArrayBuffer>[] = []
     let size = 0
     for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array<ArrayBuffer>>) {

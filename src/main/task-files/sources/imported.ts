@@ -96,7 +96,7 @@ export async function importedFrom(
   const [data] = Object.entries(flaggedData(flags))
   const found = await importText(input, readFile, {
     config: configText,
-    readData: data && (() => headerOf(data)),
+    readData: data && ((asText) => headerOf(data, asText)),
     saveRows: isUrl(source) || source === '-' ? undefined : (csv) => saveBeside(source, csv),
     readPart: referencedFileReader(source, '.', flags.sentHeaders),
     readCode: isUrl(source) ? undefined : codeFileReader(config === undefined ? [source] : [config, source]),
@@ -195,9 +195,10 @@ export async function withDataBeside(data: object, folder: string, { dataFiles =
 }
 
 /** Returns a small stand-in for a data file: its first rows, or an empty one. The import needs no more. */
-async function headerOf([name, entry]: [string, FlaggedData]): Promise<
-  FileBeside & { isOfCsv: boolean; shortened: string[] }
-> {
+async function headerOf(
+  [name, entry]: [string, FlaggedData],
+  asText = false,
+): Promise<FileBeside & { isOfCsv: boolean; shortened: string[] }> {
   const problems: Problem[] = []
   const { readData } = await import('../../data/read-data.ts')
   const read = (await readData({ [name]: entry }, process.cwd(), problems))[name] as Partial<DataSpec>
@@ -205,7 +206,7 @@ async function headerOf([name, entry]: [string, FlaggedData]): Promise<
   if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
   const { firstRows } = await import('../../imports/postman/iteration-data.ts')
   const start = roughText(readNamed((entry['jsonl'] ?? entry['csv']) as string, MAX_OF_DATA_FILE), encoding)
-  const { rows, shortened } = firstRows(read.content ?? start, 'jsonl' in entry ? null : delimiter, start)
+  const { rows, shortened } = firstRows(read.content ?? start, 'jsonl' in entry ? null : delimiter, start, asText)
   const [first = {}, ...others] = rows
   const lines = [first, ...others].map((row) =>
     JSON.stringify(

@@ -101,7 +101,7 @@ export const expressions = {
   'selector.invalid': 'The selector {selector} is not valid: {reason}',
   'selector.noMarkup': 'neither HTML nor well-formed XML',
   'tolerance.invalid': '{value} is not a valid tolerance.',
-  'tolerance.example': 'For example, write: 20% and 50ms, 10% or 50ms; for a step, login: 50% and 200ms.',
+  'tolerance.example': 'For example, write "20% and 50ms", "10%" or "50ms"; for a step, "login: 50% and 200ms".',
   'tolerance.twice': '{value} applies to the same as an earlier tolerance.',
   'tolerance.keepOne': 'Keep one of the two. It can have both amounts: 20% and 50ms.',
   'tolerance.unknown': 'There is no step, transaction or scenario named {name}.',

@@ -127,6 +127,10 @@ export const importWording: Wording = {
     en: 'Check the name and the password. If the description lacks the login, enter its path.',
     'zh-CN': '请检查用户名和密码。如果描述中没有登录操作，请填写登录路径。',
   },
+  'chains.nameLogin': {
+    en: 'To log in there, enter {url} as the path of the login.',
+    'zh-CN': '如要在那里登录，请将 {url} 填为登录路径。',
+  },
   'chains.giveLogin': {
     en: 'Check the server. If it needs a login, enter an account or a key.',
     'zh-CN': '请检查服务器。如果需要登录，请填写账号或密钥。',

@@ -197,6 +197,79 @@ describe('without a trial', () => {
     )
   })
 
+  test('a POST whose name only begins like a read is not sent to a listed record, and a payment is disabled', async () => {
+    const payments = { '/payments': things()['/things'], '/payments/{id}': things()['/things/{id}'] }
+    const result = await untried(
+      things({
+        '/things/{id}/check-out': { post: {} },
+        '/things/read-all': { post: {} },
+        '/things/count': { post: {} },
+        ...payments,
+      }),
+    )
+    const posts = Object.values(transactionsOf(result))
+      .flat()
+      .filter((name) => name.startsWith('POST'))
+    expect(posts.toSorted()).toEqual(['POST /things', 'POST /things/count'])
+  })
+
+  test('a key never has its example, and no text of the description becomes a variable', async () => {
+    const example = (value: string, more: object = {}) => ({ ...TEXT, example: value, ...more })
+    const post = (fields: object) => ({ requestBody: json(object(fields, Object.keys(fields))), ...answers(THING) })
+    const result = await untried({
+      ...things({
+        '/things': { post: post({ sku: example('ABC-1'), currency: example('EUR'), type: example('⟦env.A⟧') }) },
+      }),
+      '/parts': { post: post({ sku: example('ABC-1', { pattern: '^ABC-[0-9]$' }) }) },
+      '/parts/{id}': { delete: {} },
+      '/login': { post: post({ user: TEXT, password: TEXT, realm: example('{{env.B}}') }) },
+    })
+    expect(stepOf(result, 'POST /things').request.body).toBe(
+      '{"sku":"{{draw.unique}}","currency":"EUR","type":"⟦env.A⟧"}',
+    )
+    expect(skippedOf(result)['POST /parts']).toBe('not-own')
+    expect(Object.keys(result.spec.env!)).toEqual(['LOGIN_NAME', 'LOGIN_PASSWORD'])
+  })
+
+  test('thirty resources that each need the two before them are created in their order', async () => {
+    const noun = (i: number) => `part${String.fromCharCode(97 + (i % 26), 97 + Math.floor(i / 26))}`
+    const paths = Array.from({ length: 30 }, (_, i) => {
+      const needs = [i - 1, i - 2].filter((one) => one >= 0).map((one) => `${noun(one)}Id`)
+      const requestBody = json(
+        object(Object.fromEntries([['name', TEXT], ...needs.map((name) => [name, NUMBER])]), needs),
+      )
+      return [
+        [`/${noun(i)}s`, { post: { requestBody, ...answers(THING) } }],
+        [`/${noun(i)}s/{id}`, { delete: {} }],
+      ]
+    })
+    const steps = transactionsOf(await untried(Object.fromEntries(paths.flat())))[`write ${noun(29)}s`]!
+    expect([steps.length, steps[0], steps.at(-1)]).toEqual([60, 'POST /partaas', 'DELETE /partaas/{id}'])
+  })
+
+  test('a reference gets the id of a record whose address has its slug, also within envelopes', async () => {
+    const project = object({ id: NUMBER, slug: TEXT })
+    const body = object({
+      data: object({ type: { enum: ['task'] }, attributes: object({ title: TEXT, project: NUMBER }, ['project']) }, [
+        'type',
+      ]),
+    })
+    const result = await untried({
+      ...things({ '/things': { post: { requestBody: json(body), ...answers(THING) } } }),
+      '/projects': { post: { requestBody: json(project), ...answers(project) } },
+      '/projects/{slug}': { delete: {} },
+    })
+    expect(stepOf(result, 'POST /projects').extract).toEqual({ new_project_id: '$.id', new_project: '$.slug' })
+    expect(stepOf(result, 'POST /things').request.body).toContain(
+      '"attributes":{"title":"{{draw.unique}}","project":{{json step.new_project_id}}}',
+    )
+  })
+
+  test('a creation without a unique text is disabled, because it may answer with a record that exists', async () => {
+    const result = await untried(things({ '/things': { get: things()['/things'].get, post: answers(THING, 201) } }))
+    expect(Object.keys(transactionsOf(result))).toEqual(['read things'])
+  })
+
   test('a description without chains becomes single requests', async () => {
     const result = await untried({ '/convert': { post: {} }, '/rates': { get: {} } })
     expect([result.spec.stepOrder, result.isTried]).toEqual(['weighted', undefined])
@@ -273,12 +346,60 @@ describe('a trial', () => {
     expect([...rows.keys()]).toEqual(['1'])
   })
 
-  test('does not delete a record that a creation only returns', async () => {
-    const { document, rows } = await thingServer(({ method }, all) =>
-      method === 'POST' ? [200, all.get('1')] : undefined,
-    )
-    expect(reasonOf(await tried(document(things()), {}), 'POST /things')).toMatch(/the same record each time/)
+  test.each([201, 202])('does not delete the record that has the id of a job, with status %i', async (status) => {
+    const { document, rows } = await thingServer(({ method }) => (method === 'POST' ? [status, { id: 1 }] : undefined))
+    expect(reasonOf(await tried(document(things()), {}), 'POST /things')).toMatch(/no id that leads to the new record/)
     expect(rows.size).toBe(1)
+  })
+
+  test.each<[Reply, string | undefined]>([
+    [[303, undefined, { location: '/things/7' }], undefined],
+    [[500], 'left-behind'],
+  ])('deletes or names the record of a creation that answers %j', async ([status, body, headers], note) => {
+    const { document, rows } = await thingServer((request, all) => {
+      if (request.method !== 'POST') return undefined
+      const id = String(6 + all.size)
+      all.set(id, { ...JSON.parse(request.body), id })
+      return [status, body, headers && { location: `/things/${id}` }]
+    })
+    const left = Object.values(skippedOf(await tried(document(things()), {}))).find((one) => one === 'left-behind')
+    expect([left, rows.size]).toEqual([note, note === undefined ? 1 : 2])
+  })
+
+  test('disables a child that neither its deletion nor that of its parent removes', async () => {
+    const { document } = await thingServer(({ method, path }) =>
+      path.includes('/parts') ? (method === 'DELETE' ? [403] : [200, { id: 5 }]) : undefined,
+    )
+    const result = await tried(
+      document(things({ '/things/{id}/parts': { post: {} }, '/things/{id}/parts/{part}': { get: {}, delete: {} } })),
+      {},
+    )
+    expect(skippedOf(result)).toMatchObject({
+      'POST /things/{id}/parts': 'failed',
+      '5 (POST /things/{id}/parts)': 'left-behind',
+    })
+  })
+
+  test('sends the password to another server only if the user names it', async () => {
+    const [shop, other] = [await thingServer(), await describedShop()]
+    const components = {
+      securitySchemes: { a: { type: 'oauth2', flows: { password: { tokenUrl: `${other.url}token` } } } },
+    }
+    await expect(tried(shop.document(things(), { components }))).rejects.toThrow(/login on another server/)
+    expect(other.seen).toEqual([])
+  })
+
+  test.each([
+    [200, /same record each time \(1\)/, 1],
+    [201, /second user would get the same/, 0],
+  ])('deletes a record that two creations return only if the first has made it (%i)', async (status, reason, left) => {
+    let posts = 0
+    const { document, rows } = await thingServer(({ method }, all) =>
+      method === 'POST' ? [posts++ === 0 ? status : 200, all.get('1')] : undefined,
+    )
+    const paths = things({ '/things': { get: {}, post: answers(THING) } })
+    expect(reasonOf(await tried(document(paths), {}), 'POST /things')).toMatch(reason)
+    expect(rows.size).toBe(left)
   })
 
   test.each<[Reply, RegExp]>([
@@ -314,7 +435,7 @@ describe('a trial', () => {
     expect(skippedOf(result)).toMatchObject({
       'POST /things/{id}/close': 'ends-record',
       'POST /things/{id}/fork': 'elsewhere',
-      'GET /things (+2)': 'left-behind',
+      'GET /things (+2)': 'list-grown',
     })
   })
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { isWord, singular } from '../../../../src/main/record/traffic/text.ts'
+import { singular } from '../../../../src/main/imports/common/names.ts'
+import { isWord } from '../../../../src/main/record/traffic/text.ts'
 
 test.each([
   ['queries', 'query'],

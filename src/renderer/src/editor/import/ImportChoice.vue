@@ -1,12 +1,13 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
+import { MAX_STEPS } from '../../../../shared/task/steps/steps.ts'
 import AppButton from '../../components/AppButton.vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import DialogBox from '../../components/DialogBox.vue'
 import SearchField from '../../components/SearchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import type { Pasted } from '../../stores/tasks.ts'
-import { AS_WRITTEN, ELSEWHERE, MAX_TAKEN, NO_ENVIRONMENT, inputOf } from './use-import.ts'
+import { AS_WRITTEN, ELSEWHERE, NO_ENVIRONMENT, inputOf } from './use-import.ts'
 import { useImportAgain } from './use-import-again.ts'
 
 /**
@@ -40,7 +41,7 @@ const environments = computed(() => [
   { value: NO_ENVIRONMENT, label: t('import.noEnvironment') },
   ...(props.imported.namedEnvironments ?? []).map((name) => ({ value: name, label: name })),
 ])
-const tooMany = computed(() => chosen.value.size > MAX_TAKEN)
+const tooMany = computed(() => chosen.value.size > MAX_STEPS)
 
 watch(
   open,
@@ -127,7 +128,7 @@ function confirm(): Promise<void> {
       <span :class="tooMany ? 'bad' : 'dim'" role="status">
         {{
           tooMany
-            ? t('import.tooMany', { most: MAX_TAKEN })
+            ? t('import.tooMany', { most: MAX_STEPS })
             : t('import.count', { chosen: chosen.size, of: requests.length })
         }}
       </span>

@@ -182,8 +182,6 @@ function useNotes(reported: Readonly<Ref<Pasted | null>>, form: NamedForm) {
   })
 }
 
-/** Maximum number of requests that one task can import. */
-export const MAX_TAKEN = 100
 /** The server option that sends each request to the server that the file names for it. */
 export const AS_WRITTEN = 'as-written'
 export const ELSEWHERE = 'elsewhere'

@@ -17,7 +17,7 @@ import { mapFlowCode } from '../../code.ts'
 
 const MAX_LEVELS = 10
 /** Limit for the steps in a flow. A step that is named twice counts twice. */
-const MAX_STEPS = 1000
+export const MAX_NAMED_STEPS = 1000
 const MAX_CHOICES = 100
 export const MAX_TRANSACTIONS = 100
 const MAX_REPETITIONS = 1000
@@ -98,8 +98,8 @@ export const flowField = field(readFlow, {
 function readFlow(value: unknown, refuse: Refuse): FlowPart[] | undefined {
   const flow = readParts(value, [], refuse)
   if (flow === undefined) return undefined
-  if (stepsIn(flow).length > MAX_STEPS)
-    return refuse(msg('flow.tooManySteps', { most: MAX_STEPS }), msg('flow.useRepeat'))
+  if (stepsIn(flow).length > MAX_NAMED_STEPS)
+    return refuse(msg('flow.tooManySteps', { most: MAX_NAMED_STEPS }), msg('flow.useRepeat'))
   return transactionsIn(flow).length > MAX_TRANSACTIONS
     ? refuse(msg('flow.tooManyTransactions', { most: MAX_TRANSACTIONS }), msg('flow.sameName'))
     : flow
