@@ -50,7 +50,7 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'The load was lower than planned. Use more users with a longer pacing, or shorter pauses.',
   ],
   'cleanup-missed': [
-    '[Cleanup steps](steps.md#clean-up) failed or could not run, or a request that creates a record got no response.',
+    '[Cleanup steps](steps.md#clean-up) failed or could not run, or a request that creates a record got no response, or one without its id.',
     'Look for records of the run on the target. The errors of the step show why it failed.',
   ],
   'empty-iterations': [

@@ -334,8 +334,11 @@ class Iteration {
     const checks = (step.checks ?? []).map((check) => holds(check, (field) => textOf(answer, field)))
     const hasPassed = answer.status === 200 && [...found, ...checks].every(Boolean)
     if (step.cleanup) this.#uncleaned.delete(needed!)
-    const creates = this.#workload.steps.some((one) => one.cleanup && valueOf(one)! in (step.extract ?? {}))
-    if (step.cleanup ? !hasPassed : creates && answer.status === 0) this.#counts.missedCleanups++
+    const id = Object.keys(step.extract ?? {}).findIndex((name) =>
+      this.#workload.steps.some((one) => one.cleanup && valueOf(one) === name),
+    )
+    const isLost = answer.status === 0 || (answer.status === 200 && checks.every(Boolean) && !found[id])
+    if (step.cleanup ? !hasPassed : id >= 0 && isLost) this.#counts.missedCleanups++
     return hasPassed ? 'passed' : 'failed'
   }
 
@@ -381,7 +384,7 @@ class Iteration {
     if (value === undefined && keep !== undefined) return true
     if (value === undefined && this.#kept.includes(name)) this.#user.hasLostValue = true
     this.#user.values[name] = value
-    this.#uncleaned[value === undefined ? 'delete' : 'add'](name)
+    this.#uncleaned[value !== undefined && answer.status === 200 ? 'add' : 'delete'](name)
     return value !== undefined
   }
 

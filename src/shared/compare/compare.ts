@@ -25,7 +25,7 @@ import { compareSeries } from './series.ts'
 import { otherCourse, scenarioOf } from './other-load.ts'
 import { compareAnswers, compareHeld, compareOtherMetrics } from './other-metrics.ts'
 import { compareTiming, matchAnswers, matchTimings, type MatchedTiming } from './timings.ts'
-import { namesAround, tolerated, toleranceOf, tolerancesOf, withRoomFor } from './tolerate.ts'
+import { namesAround, tolerated, toleranceOf, tolerancesOf, withRoomFor, type InnerPart } from './tolerate.ts'
 import type { Tolerance } from '../task/thresholds/tolerance.ts'
 import { releaseIn } from '../results/release.ts'
 
@@ -45,7 +45,7 @@ interface Group {
   obstacles: Message[]
 }
 
-type Rated<Part> = Part & { tolerance: Tolerance }
+type Rated<Part> = Part & InnerPart
 
 interface Rules {
   comparable: boolean
@@ -58,7 +58,7 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
   const { whole, scenarios: groups } = groupsOf(runs.map(({ summary }) => summary))
   const tolerances = tolerancesOf(runs.at(-1)!.summary)
   const rated = compareSteps([whole, ...groups], tolerances)
-  const steps = rated.map(({ tolerance: _, ...step }) => step)
+  const steps = rated.map(({ tolerance: _, responses: __, ...step }) => step)
   const stepResults = runs.map(({ summary }) => stepRowsOf(summary))
   const series = compareSeries(runs.map(({ summary }) => summary))
   const comparisons = 1 + groups.length
@@ -73,7 +73,11 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
       rated.filter(({ scenario }) => scenario === name),
     ),
   }))
-  const ratedScenarios = scenarios.map((one, i) => ({ ...one, tolerance: toleranceIn(groups[i]!, tolerances) }))
+  const ratedScenarios = scenarios.map((one, i) => ({
+    ...one,
+    tolerance: toleranceIn(groups[i]!, tolerances),
+    responses: measurementsOf(groups[i]!.summaries[0]!).responses,
+  }))
   return {
     schema: 'stampede.comparison/1',
     runs: runs.map(comparedRun),
@@ -137,8 +141,11 @@ function compareGroup(
     ...compareMetric(metric, measured, { comparable, comparisons }, rateUnit),
     ...(metric === 'rate' && shownPer && { shownPer }),
   })).concat(timings, compareAnswers(summaries), compareHeld(summaries), compareOtherMetrics(summaries))
-  const parts = [...steps.filter(({ transaction }) => !transaction), ...scenarios]
-  const metrics = withinTolerance(judged, toleranceIn(group, tolerances), parts, summaries)
+  const parts = [
+    ...steps.filter(({ transaction }) => !transaction),
+    ...scenarios.filter(({ name }) => !steps.some(({ scenario }) => scenario === name)),
+  ]
+  const metrics = withinTolerance(judged, toleranceIn(group, tolerances), parts, summaries, measured[0])
   if (!comparable) return { comparable, metrics, verdict: 'not-comparable' }
   const verdict = worst([...metrics.flatMap(({ figures }) => figures), ...scenarios, ...steps])
   return { comparable, metrics, verdict, ...cannotTellOf({ metrics, scenarios, steps }) }
@@ -178,14 +185,20 @@ function compareSteps(groups: readonly Group[], tolerances: readonly Tolerance[]
       ...timings.flatMap((timing) => compareTiming(timing, comparable, ofTimings)),
       ...compareAnswers(answering),
     ]
-    return { part, group, metrics, tolerance: toleranceIn({ ...group, part }, tolerances) }
+    const responses = measured[0]?.responses ?? 0
+    return { part, group, metrics, responses, tolerance: toleranceIn({ ...group, part }, tolerances) }
   })
   const named = judged.filter(({ tolerance }) => tolerance.name !== undefined)
-  return judged.map(({ part, group, tolerance, metrics: all }) => {
+  return judged.map(({ part, group, tolerance, responses, metrics: all }) => {
     const inner = part.transaction ? named.filter((one) => one.group === group && isInside(one.part, part, group)) : []
     const step = { ...part, metrics: withinTolerance(all, tolerance, inner, group.summaries) }
     const found = worst(step.metrics.flatMap(({ figures }) => figures))
-    return { ...step, tolerance, verdict: found === 'within-noise' && isUndecided(step) ? 'not-judged' : found }
+    return {
+      ...step,
+      tolerance,
+      responses,
+      verdict: found === 'within-noise' && isUndecided(step) ? 'not-judged' : found,
+    }
   })
 }
 
@@ -201,13 +214,15 @@ function toleranceIn({ part, summaries }: Group, tolerances: readonly Tolerance[
 function withinTolerance(
   metrics: readonly ComparedMetric[],
   tolerance: Tolerance,
-  parts: readonly Rated<Pick<ComparedStep, 'metrics'>>[],
+  parts: readonly InnerPart[],
   summaries: readonly Summary[],
+  whole?: Measurements,
 ): ComparedMetric[] {
-  const ofRuns = summaries.map((_, run) => withRoomFor(tolerance, parts, run))
   return metrics.map((metric) => ({
     ...metric,
-    figures: metric.figures.map((figure, run) => tolerated(figure, metric, ofRuns[run]!, summaries[run]!)),
+    figures: metric.figures.map((figure, run) =>
+      tolerated(figure, metric, withRoomFor(tolerance, parts, run, metric.metric, whole), summaries[run]!),
+    ),
   }))
 }
 

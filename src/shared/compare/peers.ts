@@ -1,5 +1,6 @@
+import { median } from '../diagnosis/evidence/statistics.ts'
 import { oneSidedZ } from './drift.ts'
-import type { Ranks } from './rank-test.ts'
+import { timeAt, type Ranks } from './rank-test.ts'
 
 /**
  * Judges the median of a step by the other steps of the same runs (docs/internals/adr/0013). A few responses show
@@ -74,12 +75,4 @@ function differenceOf(key: string, one: Peers, other: Peers): Estimate | null {
 function spreadOf(ranks: Ranks): number {
   const [high, deviations] = ranks.count < 4 ? [0.5, 0.85] : [0.75, ranks.count < 8 ? 1.6 : 1.95]
   return Math.log(timeAt(high, ranks) / timeAt(0.1, ranks)) / deviations
-}
-
-function timeAt(share: number, { quantiles }: Ranks): number {
-  return quantiles.find((one) => one.share >= share)?.ms ?? 0
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1]!
 }

@@ -13,6 +13,11 @@ export interface Ranks {
   quantiles: readonly { share: number; ms: number }[]
 }
 
+/** The time of the next known percentile from this share on; 0 if there is none. */
+export function timeAt(share: number, { quantiles }: Ranks): number {
+  return quantiles.find((one) => one.share >= share)?.ms ?? 0
+}
+
 /** Responses that are close in time are slow together, so more than these in a second add no evidence. */
 const INDEPENDENT_PER_SECOND = 3
 /** Limits the work of a test. More observations would hardly make it more sensitive. */

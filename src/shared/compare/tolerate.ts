@@ -10,6 +10,8 @@ import {
 import { sum } from '../sum.ts'
 import type { ComparedFigure, ComparedMetric, ComparedStep } from './comparison.ts'
 import { shareOf, timingOf, type Metric, type RowMetric } from './metrics.ts'
+import type { Measurements } from './measurements.ts'
+import { timeAt } from './rank-test.ts'
 import type { PartName } from './part-name.ts'
 
 /** Decides which changes for the worse are small enough to be accepted, although they are more than noise. */
@@ -67,26 +69,47 @@ export function namesAround(step: string | undefined, { steps }: Pick<Summary, '
   return [...names]
 }
 
+/** A step or a scenario, whose times are contained in those of something else. */
+export interface InnerPart extends Pick<ComparedStep, 'metrics'> {
+  tolerance: Tolerance
+  /** In the first run. */
+  responses: number
+}
+
 /**
  * Raises the tolerance of a run, a scenario or a transaction by the time that its parts have lost within larger
  * tolerances of their own. Otherwise what is accepted for a step would still fail everything that contains it.
+ * @param whole of the first run. Missing for a transaction, which takes as much longer as its steps.
  */
 export function withRoomFor(
   tolerance: Tolerance,
-  parts: readonly { metrics: ComparedStep['metrics']; tolerance: Tolerance }[],
+  parts: readonly InnerPart[],
   run: number,
+  metric: RowMetric,
+  whole?: Measurements,
 ): Tolerance {
-  const lost = parts
-    .filter(({ tolerance: own }) => own.percent > tolerance.percent || own.ms > tolerance.ms)
-    .map(({ metrics, tolerance: own }) => {
-      const times = metrics.filter(({ metric }) => timingOf(metric) === null && shareOf(metric as Metric) !== null)
-      const each = times.map(({ figures }) => {
-        const [from, to] = [figures[0]?.value ?? 0, figures[run]?.value ?? 0]
-        return from === 0 ? 0 : Math.min(to - from, Math.max(own.ms, (from * own.percent) / 100))
-      })
-      return Math.max(0, ...each)
-    })
-  return { ...tolerance, ms: tolerance.ms + sum(lost) }
+  const laxer = parts.filter(({ tolerance: own }) => own.percent > tolerance.percent || own.ms > tolerance.ms)
+  const lost = sum(laxer.map((part) => acceptedLoss(part, run)))
+  if (lost === 0 || whole === undefined || timingOf(metric) !== null) return { ...tolerance, ms: tolerance.ms + lost }
+  const share = sum(laxer.map(({ responses }) => responses)) / Math.max(1, whole.responses)
+  const rank = shareOf(metric as Metric)
+  // However slow 1 % of the responses become, they raise the median at most to the former p51.
+  const reach =
+    rank === null
+      ? lost * share
+      : rank + share > 1
+        ? lost
+        : timeAt(rank + share, whole.ranks) - timeAt(rank, whole.ranks)
+  return { ...tolerance, ms: tolerance.ms + Math.min(lost, reach) }
+}
+
+function acceptedLoss({ metrics, tolerance }: InnerPart, run: number): number {
+  const times = metrics.filter(({ metric }) => timingOf(metric) === null && shareOf(metric as Metric) !== null)
+  const each = times.map(({ figures }) => {
+    const [from, to] = [figures[0]?.value ?? 0, figures[run]?.value ?? 0]
+    return from === 0 ? 0 : Math.min(to - from, Math.max(tolerance.ms, (from * tolerance.percent) / 100))
+  })
+  return Math.max(0, ...each)
 }
 
 /**

@@ -49,7 +49,7 @@ export interface RareCounts {
   unsentAtEnd?: number
   /** Completed iterations that `cutOff` or a rate limit has ended before their last step. */
   cutShort?: number
-  /** Steps with `cleanup` that failed or could not run, also because the request that creates got no response. */
+  /** Steps with `cleanup` that failed or could not run, also because the request that creates has not told its id. */
   missedCleanups?: number
   queues?: QueueCounts[]
   rateLimits?: LimitCounts[] | undefined

@@ -69,6 +69,13 @@ describe('the tolerance of a step', () => {
     expect(worseSteps(compared([shop(1, 20, 100), shop(2, 30, 140)], ['100%', 's1: 10%']))).toEqual(['s1'])
   })
 
+  test('does not hide that all other requests are slower, if it has few of them', () => {
+    const run = (seed: number, others: number, rare: number): Summary =>
+      runOfSteps(stepsOf(101, { perSecond: 0.1, spread: 0.1, medianMs: others }, { medianMs: rare }), seed)
+    expect(compared([run(1, 20, 1000), run(2, 35, 1500)], ['s101: 100%']).verdict).toBe('worse')
+    expect(compared([run(1, 20, 1000), run(2, 20, 1500)], ['s101: 100%']).verdict).not.toBe('worse')
+  })
+
   test('is refused for a name that no run has', () => {
     expect(() => compared([shop(1, 20, 100), shop(2, 20, 100)], ['pey: 50%'])).toThrow(
       expect.objectContaining({ hint: expect.stringContaining('pay') }),

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { compareRuns } from '../../../src/shared/compare/compare.ts'
+import { translate } from '../../../src/shared/locales/translate.ts'
 import { storedRun, upgradeRun, upgradeSummary } from '../../../src/shared/upgrade/run.ts'
 import { RELEASES, samplesOf } from '../../released/samples.ts'
 
@@ -23,6 +24,13 @@ describe.each(RELEASES)('release $release', ({ release, sampleJson }) => {
 test('results of 0.5.0 need no conversion', () => {
   const { run, summary } = exported('3575751')
   expect([upgradeRun(run), upgradeSummary(summary, run.spec)]).toEqual([run, summary])
+})
+
+test('a result of 0.5.0 that has missed several thresholds keeps its sentence', () => {
+  const params = { name: 'p95', value: '400 ms', expression: 'p95<300ms', n: 1 }
+  expect(translate('en', { key: 'verdict.failed.more', params })).toBe(
+    'p95 was 400 ms, the threshold is p95<300ms; 1 more failed.',
+  )
 })
 
 test('a result of 0.5.0 that was stopped during its ramp has the users that it had reached', () => {

@@ -3,6 +3,7 @@ import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { cleanupPlan } from '../../../shared/task/values/cleanup-plan.ts'
 import { writtenValueAt } from '../../../shared/task/values/changing-values.ts'
 import type { StepsWorkload } from '../../../shared/task/workload.ts'
+import { SAFE_METHODS } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps } from './compile-steps.ts'
 import { WAITING } from './flow/flow-instructions.ts'
 import type { Flight } from './state/flight.ts'
@@ -31,8 +32,6 @@ interface Rest {
   end: (now: number) => void
 }
 
-const READING = ['GET', 'HEAD', 'OPTIONS']
-
 /**
  * The steps with `cleanup`. In their place, it skips those that have nothing to remove. After an early end, it executes
  * those that are left, while the iteration still counts as in progress and has its user.
@@ -47,6 +46,8 @@ export class Cleanups {
   readonly #repeated: readonly number[]
   /** By step: whether it may create something that a cleanup step removes. */
   readonly #creates: readonly boolean[]
+  /** By step: the places of the values that it must extract for cleanup steps. */
+  readonly #ids: readonly (readonly number[])[]
   readonly #sink: Pick<IterationSink, 'cleanupMissed'>
   /** By slot: the step or group that the usual order has reached. Undefined before the first and after the last. */
   readonly #reached: (number | undefined)[] = []
@@ -74,8 +75,13 @@ export class Cleanups {
         ...plan.replaced[i]!,
         ...(this.#repeated.includes(i) ? extracts.map(({ place }) => names[place]!) : []),
       ]
-      return provided.some((name) => plan.needed.has(name)) && (isCode === true || !READING.includes(request.method))
+      return provided.some((name) => plan.needed.has(name)) && (isCode === true || !SAFE_METHODS.has(request.method))
     })
+    this.#ids = compiled.steps.map(({ extracts }) =>
+      extracts.flatMap(({ extractor, place }) =>
+        extractor.failure !== null && plan.needed.has(names[place]!) ? place : [],
+      ),
+    )
     this.#sink = sink
   }
 
@@ -149,7 +155,13 @@ export class Cleanups {
     if (failure === null && sentAt > 0) iteration.ledger!.passed(step)
     if (!this.#awaited.delete(flight)) return
     if (this.#rules.steps.has(step)) this.#settle(iteration, step, failure !== null)
-    else if (failure?.hasNoResponse === true && sentAt > 0) this.#sink.cleanupMissed?.()
+    else if (this.#hasLostRecord(flight)) this.#sink.cleanupMissed?.()
+  }
+
+  /** Whether a request may have created something without telling what. */
+  #hasLostRecord({ step, failure, sentAt, values }: Flight): boolean {
+    if (failure?.hasNoResponse === true) return sentAt > 0
+    return failure?.isAccepted === true && this.#ids[step]!.some((place) => values.get(place) === null)
   }
 
   /** Without its response, nobody knows what a request has created or removed. */
@@ -232,15 +244,19 @@ export class Cleanups {
     const { program } = this.#compiled
     const isDue = (step: number): boolean => this.#rules.steps.has(step) && this.#isDue(iteration, step, false)
     yield* this.#membersOf(reached).values().filter(isDue)
+    const pass = (group: number): readonly number[] => {
+      const members = this.#membersOf(group)
+      for (const step of members) iteration.ledger!.outdate(this.#rules.replaced[step]!)
+      return members
+    }
+    const leftOut: number[] = []
     const later =
       program === undefined
         ? this.#repeated.filter((step) => step > reached)
-        : restOfFlow(program, iteration, this.#rules.needed)
-    for (const group of later)
-      for (const step of this.#membersOf(group)) {
-        iteration.ledger!.outdate(this.#rules.replaced[step]!)
-        if (isDue(step)) yield step
-      }
+        : restOfFlow(program, iteration, this.#rules.needed, (group) => leftOut.push(...pass(group)))
+    for (const group of later) yield* pass(group).values().filter(isDue)
+    // They count last, because a later place in the flow may still execute them.
+    for (const step of leftOut) if (isDue(step)) this.#settle(iteration, step, true)
   }
 
   /** Counts a step as missed if it is blocked. */

@@ -1,4 +1,5 @@
 import type { Text } from '../../../shared/messages/message.ts'
+import { statusMeantBy } from '../../../shared/task/protocol.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 import type { ContentDecoder } from '../measure/content-decoder.ts'
@@ -76,7 +77,13 @@ export class StepResponses {
     const message = missing ?? unfit
     const failure = wrong ?? (message === null ? null : { status: 0, message })
     if (failure !== null)
-      flight.failure = { kind: 'check', ...failure, hasNoResponse: false, lacksValue: missing !== null }
+      flight.failure = {
+        kind: 'check',
+        ...failure,
+        hasNoResponse: false,
+        lacksValue: missing !== null,
+        isAccepted: wrong === null && isAccepted(exchange),
+      }
     if (this.#code === null) sink.responded(flight, exchange, now, flight.checkPause(readPause))
     else this.#code.responded(flight, exchange, now)
     if (embedded !== null) flight.loading = this.#loader!.filesOf(flight, exchange)
@@ -105,7 +112,8 @@ export class StepResponses {
         if (flight.values.get(place) !== null) flight.user.noteMissing(place)
       } else {
         keepValueTokens(flight.user, extractor.name, found, login?.includes(place) === true)
-        flight.iteration.ledger?.provided(place)
+        // What a user gets with its login is not of this iteration.
+        if (flight.user.isPrepared) flight.iteration.ledger?.provided(place, isAccepted(exchange))
       }
       flight.values.set(place, found)
     }
@@ -115,4 +123,8 @@ export class StepResponses {
   #stepOf({ step }: Flight): CompiledStep {
     return this.#parts.compiled.steps[step]!
   }
+}
+
+function isAccepted(exchange: Exchange): boolean {
+  return exchange !== NO_RESPONSE && statusMeantBy(exchange) < 400
 }

@@ -281,6 +281,9 @@ export const results = {
   'monitored.wholeTaskOnly': 'Monitors watch the whole run, so {threshold} cannot belong to a scenario.',
   'monitored.moveThreshold': 'Move it to the thresholds of the task.',
 
+  // Results up to 0.5.0 have this sentence.
+  'verdict.failed.more': '{name} was {value}, the threshold is {expression}; {n} more failed.',
+
   // The following texts are only used by results that were stored without an `ending`.
   'verdict.passed.bound':
     'The thresholds are met, but the target handled only {achieved} of {target}; the generator was fast enough.',

@@ -11,6 +11,7 @@ export const results: Record<keyof typeof english, string> = {
   'figure.bothErrors': '{iterations}（按迭代）、{requests}（按请求）',
   'figure.inWindow': '{value}（{from} 至 {to}）',
   'verdict.failed': '{name}为 {value}，未满足通过标准 {expression}。',
+  'verdict.failed.more': '{name}为 {value}，未满足通过标准 {expression}；另有 {n} 项未满足。',
   'verdict.failed.others': '{name}为 {value}，未满足通过标准 {expression}；另有未满足：{others}。',
   'verdict.failed.unmeasured': '没有可用于判定 {expression} 的数据。',
   'verdict.failed.incomplete': '没有迭代完成，因此没有可用于判定 {expression} 的数据。请延长运行时间。',

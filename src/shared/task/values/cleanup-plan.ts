@@ -56,7 +56,10 @@ export function cleanupPlan({ steps, flow, code }: Spec): CleanupPlan {
     const uses = outsideHeaders.some(isFresh) ? outsideHeaders : usedBy(step.request, own)
     const names = flow && branchesWith(step.name, flow).flatMap(stepsIn)
     const neighbours = steps.flatMap((one, at) => ((names?.includes(one.name) ?? one.once === undefined) ? at : []))
-    planned.set(i, { uses, fresh: uses.filter(isFresh), neighbours })
+    // A path names the record, also if the login has a value of the same name.
+    const inPath = usedBy({ method: 'GET', url: step.request.url.split('?')[0]!, headers: {} }, own)
+    const fresh = uses.some(isFresh) ? uses.filter(isFresh) : inPath.filter((name) => replaced.flat().includes(name))
+    planned.set(i, { uses, fresh, neighbours })
     replaced[i] = replaced[i]!.filter((name) => !uses.includes(name))
   }
   const needed = new Set([...planned.values()].flatMap(({ uses }) => uses))

@@ -95,6 +95,32 @@ describe('after a failure', () => {
     ])
   })
 
+  it.each([
+    ['the record that was in the way', '$.id', { status: 409, body: '{"id":7}' }, 0],
+    ['the default of a failed request', '$.id or "7"', { status: 500 }, 0],
+    ['the default of a request without a response', '$.id or "7"', null, 1],
+  ])('%s is not removed', async (_, id, answer, missed) => {
+    const run = await runUsers({ load: once, steps: [post('create', { extract: { id } }), remove()] }, () => answer)
+    expect([story(run.seen), missedIn(run)]).toEqual(['create', missed])
+  })
+
+  it('a record whose id was not found counts as missed', async () => {
+    expect(await failing('', { steps: [post('create', { extract: { id: '$.key' } }), remove()] })).toEqual([
+      'create',
+      1,
+    ])
+  })
+
+  it('so does one whose id a later step has lost', async () => {
+    const steps = [create(), step('read', { extract: { id: '$.id' } }), remove()]
+    expect(await failing('read', { steps })).toEqual(['create read', 1])
+  })
+
+  it('a session that each iteration opens is removed', async () => {
+    const steps = [create('login'), step('read'), remove('logout')]
+    expect(await failing('read', { steps })).toEqual(['login read logoutother', 0])
+  })
+
   it('a creation without a response counts as missed', async () => {
     expect(await failing('create', { steps: items }, 1, null)).toEqual(['create', 1])
   })
@@ -204,6 +230,51 @@ describe('in a flow', () => {
       { forEach: 'step.ids', as: 'one', do: ['owner', { if: 'step.owner != "admin"', do: ['delete'] }] },
     ]
     expect((await failing('owner', { steps: owned, flow: guarded }))[0]).toBe('list owner')
+  })
+
+  describe('a block whose condition needs a skipped step', () => {
+    const state = step('state', { extract: { state: '$.id' } })
+
+    it('counts its cleanup as missed', async () => {
+      const flow = ['create', 'read', 'state', { if: 'step.state != "paid"', do: ['delete'] }]
+      expect(await failing('read', { steps: [state, ...steps], flow })).toEqual(['create read', 1])
+      expect(await failing('read', { steps: [state, ...steps], flow: [...flow, 'delete'] })).toEqual([
+        'create read delete1',
+        0,
+      ])
+    })
+
+    it.each([
+      { if: 'step.state exists', do: ['create'] },
+      { while: 'step.state == "other"', limit: 1, do: ['create'] },
+    ])('does not leave the id that it was to replace: %j', async (block) => {
+      const all = [step('list', { extract: { id: '$.id' } }), state, ...steps]
+      const flow = ['list', 'read', 'state', block, 'delete']
+      expect(await failing('read', { steps: all, flow })).toEqual(['list read', 1])
+    })
+  })
+
+  it('the id in a refusal is not collected', async () => {
+    const flow = [
+      { set: 'ids', value: '[]' },
+      { repeat: 2, do: ['create', { append: 'step.ids', value: '{{step.id}}' }] },
+      { forEach: 'step.ids', as: 'one', do: ['delete'] },
+    ]
+    let count = 0
+    const { seen } = await runUsers({ load: once, steps: [create(), remove('delete', 'one')], flow }, () => ({
+      status: ++count === 2 ? 409 : 200,
+      body: `{"id":${count}}`,
+    }))
+    expect(story(seen)).toBe('create create delete1')
+  })
+
+  it('the id of the login is not used for a record that was not created', async () => {
+    const { request, ...rest } = post('delete', { cleanup: true })
+    const byPath = { ...rest, request: { ...request, url: request.url.replace('?', '/{{step.id}}?') } }
+    const all = [{ ...login, extract: { id: '$.id' } }, step('read'), create(), byPath]
+    const flow = ['read', { if: 'step.id == "none"', do: ['create'] }, 'delete']
+    expect(await failing('', { steps: all, flow })).toEqual(['login read', 0])
+    expect((await failing('read', { steps: all, flow: ['create', 'read', 'delete'] }))[0]).toBe('login create read 1')
   })
 
   it('a loop at its limit is followed by the cleanup', async () => {

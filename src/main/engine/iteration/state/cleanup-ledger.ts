@@ -23,6 +23,8 @@ export class CleanupLedger {
   readonly #usedAt = new Map<string, number>()
   /** The values that a step or the flow was to replace, and has not. */
   readonly #outdated = new Set<string>()
+  /** The values from a request that has failed. The id in a refusal can be that of the record that was in the way. */
+  readonly #unfit = new Set<string>()
   readonly #beganAt = new Map<number, number>()
   /** When a cleanup step has ended, or was given up. */
   readonly #settledAt = new Map<number, number>()
@@ -33,10 +35,12 @@ export class CleanupLedger {
   }
 
   /** @param value its place, or the name under which code has set it. */
-  provided(value: number | string): void {
+  provided(value: number | string, isFit = true): void {
     const name = typeof value === 'string' ? value : this.#rules.names[value]!
-    this.#providedAt.set(name, ++this.#time)
     this.#outdated.delete(name)
+    if (!isFit) return void this.#unfit.add(name)
+    this.#unfit.delete(name)
+    this.#providedAt.set(name, ++this.#time)
   }
 
   outdate(names: readonly string[]): void {
@@ -47,8 +51,9 @@ export class CleanupLedger {
     return this.#outdated.has(name)
   }
 
-  isOfIteration(name: string): boolean {
-    return this.#providedAt.has(name)
+  /** Whether what is made of these values can tell a cleanup step what to remove. */
+  areOwn(names: readonly string[]): boolean {
+    return names.some((name) => this.#providedAt.has(name)) && !names.some((name) => this.#isDoubtful(name))
   }
 
   began(step: number): void {
@@ -67,18 +72,21 @@ export class CleanupLedger {
 
   /** @param isInPlace the iteration itself has reached the step. */
   dueOf(step: number, values: UserValues, isInPlace: boolean): Due {
-    const { names, needs, steps } = this.#rules
+    const { needs, steps } = this.#rules
     const { uses, fresh, neighbours } = steps.get(step)!
     const since = this.#settledAt.get(step) ?? 0
     const providedAt = (name: string): number => this.#providedAt.get(name) ?? 0
-    const missing = needs[step]!.flatMap((place) => (values.get(place) === null ? names[place]! : []))
-    if (fresh.some((name) => providedAt(name) === 0 || missing.includes(name))) return 'idle'
+    if (fresh.some((name) => providedAt(name) === 0)) return 'idle'
     const hasWork =
       fresh.length > 0
         ? fresh.some((name) => providedAt(name) > since)
         : isInPlace || neighbours.some((one) => (this.#beganAt.get(one) ?? 0) > since)
-    const outdated = uses.filter((name) => this.#outdated.has(name))
-    if (!hasWork || outdated.some((name) => (this.#usedAt.get(name) ?? 0) > providedAt(name))) return 'idle'
-    return outdated.length + missing.length > 0 ? 'blocked' : 'due'
+    const doubtful = uses.filter((name) => this.#isDoubtful(name))
+    if (!hasWork || doubtful.some((name) => (this.#usedAt.get(name) ?? 0) > providedAt(name))) return 'idle'
+    return doubtful.length > 0 || needs[step]!.some((place) => values.get(place) === null) ? 'blocked' : 'due'
+  }
+
+  #isDoubtful(name: string): boolean {
+    return this.#outdated.has(name) || this.#unfit.has(name)
   }
 }

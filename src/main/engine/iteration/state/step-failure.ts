@@ -11,6 +11,8 @@ export interface StepFailure {
   hasNoResponse: boolean
   /** A value to extract was not found. */
   lacksValue?: boolean
+  /** By its status and its checks, the server has done what the request has asked for. */
+  isAccepted?: boolean
   /** Code has demanded that the iteration ends. */
   isFatal?: boolean
   /** Code has demanded that the iteration goes on. */

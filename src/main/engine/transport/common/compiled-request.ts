@@ -172,18 +172,19 @@ export function splitRequest(text: string): RequestParts {
  * Requests that are harmless to repeat, by the same rules as Go's net/http. They may be resent if a server closes a
  * reused connection instead of responding.
  */
-const SAFE = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE'])
+export const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE'])
 const KEY = /^(x-)?idempotency-key$/i
 const KEY_LINE = /\r\n(x-)?idempotency-key:/i
 
 export function isRepeatable({ method, headers }: Pick<CompiledRequest, 'method' | 'headers'>): boolean {
-  return SAFE.has(method) || headers.some(([name]) => KEY.test(name))
+  return SAFE_METHODS.has(method) || headers.some(([name]) => KEY.test(name))
 }
 
 /** Like {@link isRepeatable}, for a whole HTTP/1.1 message as binary text. */
 export function isRepeatableMessage(message: string): boolean {
   return (
-    SAFE.has(message.slice(0, message.indexOf(' '))) || KEY_LINE.test(message.slice(0, message.indexOf('\r\n\r\n')))
+    SAFE_METHODS.has(message.slice(0, message.indexOf(' '))) ||
+    KEY_LINE.test(message.slice(0, message.indexOf('\r\n\r\n')))
   )
 }
 

@@ -134,12 +134,15 @@ function measured(
   slices: readonly Slice[],
   period: Omit<WindowFigure, 'value'>,
 ): MeasuredWindow | null {
-  const total = (name: 'begun' | 'ended' | 'failed'): number => sum(slices.map((slice) => slice[name]))
+  const total = (name: Exclude<keyof Slice, 'times'>): number => sum(slices.map((slice) => slice[name]))
   const failed = total('failed')
   if (!('stat' in threshold)) {
+    // A connection that is held all the time neither begins nor ends, but could be lost.
+    const held = total('held') / Math.max(1, (period.toMs - period.fromMs) / 1000)
+    if (total('ended') + failed + held === 0) return null
     // Iterations that fail end early, so at first they are too large a share of those that have ended.
-    const all = Math.max(total('begun'), total('ended'), failed)
-    return total('ended') + failed === 0 ? null : { ...period, value: exact((100 * failed) / all), failed, times: '' }
+    const all = Math.max(total('begun'), total('ended'), failed, held)
+    return { ...period, value: exact((100 * failed) / all), failed, times: '' }
   }
   const times = new Histogram('growing')
   for (const slice of slices) times.mergeEncoded(Uint8Array.fromBase64(slice.times))

@@ -15,6 +15,8 @@ export interface Slice {
   begun: number
   ended: number
   failed: number
+  /** The connections that were held at the end of each of its seconds, added up. */
+  held: number
   /** The histogram of the response times, as base64. */
   times: string
 }
@@ -89,22 +91,25 @@ export class WindowSlices {
 
 type Added = Omit<Slice, 'times'> & Pick<Tally, 'response'>
 
-function ofWorkload({ started, completed, failed, carriedOver, emptyIterations = 0, response }: Tally): Added {
+function ofWorkload({ started, completed, failed, carriedOver, emptyIterations = 0, stream, response }: Tally): Added {
   return {
     begun: started - emptyIterations,
     ended: completed + (carriedOver?.completed ?? 0) - emptyIterations,
     failed: failed + (carriedOver?.failed ?? 0),
+    held: stream?.held?.open ?? 0,
     response,
   }
 }
 
 function ofStep({ steps }: Tally, index: number): Added | null {
   const step = steps?.[index]
-  if (step === undefined || step.requests + step.failed === 0) return null
-  return { begun: 0, ended: step.requests - (step.retried ?? 0), failed: step.failed, response: step.response }
+  if (step === undefined) return null
+  const { requests, retried = 0, failed, stream, response } = step
+  const held = stream?.held?.open ?? 0
+  return requests + failed + held === 0 ? null : { begun: 0, ended: requests - retried, failed, held, response }
 }
 
-function joined(slice: Slice | undefined, { begun, ended, failed, response }: Added): Slice {
+function joined(slice: Slice | undefined, { begun, ended, failed, held, response }: Added): Slice {
   const times = new Histogram('growing')
   times.mergeEncoded(response)
   if (slice !== undefined) times.mergeEncoded(Uint8Array.fromBase64(slice.times))
@@ -113,6 +118,7 @@ function joined(slice: Slice | undefined, { begun, ended, failed, response }: Ad
     begun: begun + (slice?.begun ?? 0),
     ended: ended + (slice?.ended ?? 0),
     failed: failed + (slice?.failed ?? 0),
+    held: held + (slice?.held ?? 0),
     times: times.encode().toBase64(),
   })
 }

@@ -124,6 +124,21 @@ test('a step has windows of its own', () => {
   expect(run.end()).toMatchObject([{ ok: true }, { ok: false }, { ok: false, value: 5 }])
 })
 
+test('a lost connection is a share of those that are held in its window', () => {
+  const none = histogramOf([]).encode()
+  const thresholds = ['errors<1% in every 1m', 'watch: errors<1% in every 1m']
+  const { aggregate } = new Run({ duration: '3m' }, thresholds, { steps: [{ name: 'watch', request }] })
+  for (let second = 0; second < 180; second++) {
+    const [opened, lost] = [second === 0 ? 1000 : 0, Number(second === 100)]
+    const stream = { chunks: 0, firstChunk: none, gap: none, held: { opened, lost, open: 1000 } }
+    const steps = [{ requests: opened, failed: lost, response: none, service: none, statusTimes: 0, stream }]
+    const one = sample(second, { ...(lost === 1 && { ...failing(1), ...taking(20, 1) }), started: opened, steps })
+    aggregate.add('a', { ...one, tally: { ...one.tally, stream } })
+    aggregate.closeSecond(second)
+  }
+  expect(aggregate.figures.thresholds()).toMatchObject([{ value: 0.1 }, { value: 0.1 }])
+})
+
 test('a window that the delay of the generator can explain is in doubt', () => {
   const each = (at: number): Counts => ({
     ...slowIn(70, 75)(at),
