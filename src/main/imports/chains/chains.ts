@@ -176,7 +176,7 @@ async function downloadedAgain(first: Description, { caller }: Access, options: 
 function isOfSession(one: Operation): boolean {
   const isStop = !one.path.includes('{') && STOPS_SERVER.test(segmentsOf(one.path).at(-1) ?? '')
   // Such a request may issue a token, even with GET.
-  const isOfToken = /token\/?$/i.test(one.path)
+  const isOfToken = /token\/?$|\/log-?in\/\{[^/]+$/i.test(one.path)
   return isStop || isOfToken || asksForToken(one) || namesLogout(one.path)
 }
 

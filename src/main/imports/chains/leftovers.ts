@@ -23,9 +23,13 @@ export class Leftovers {
   /** Lists that nothing deletes from are logs, which may grow. */
   constructor(records: Records, resources: readonly Resource[]) {
     this.#records = records
-    const lists = resources.flatMap(({ remove, lists: all, noun }) => {
+    const lists = resources.flatMap((resource) => {
+      const { lists: all, noun } = resource
+      const isLog =
+        !resources.some(({ remove, parent }) => remove !== undefined && parent === resource) &&
+        resource.remove === undefined
       const call = all.find((one) => one.call.takes.length === 0)?.call
-      return remove === undefined || call === undefined || !records.isTried ? [] : [[call, noun] as const]
+      return isLog || call === undefined || !records.isTried ? [] : [[call, noun] as const]
     })
     this.#nouns = new Map(lists)
   }
