@@ -33,7 +33,6 @@ import { segmentsOf } from './words.ts'
 
 /** Turns an OpenAPI document into users who log in, read, and create, change and delete records of their own. */
 
-const LOAD = { users: 10, duration: '1m' }
 const STOPS_SERVER = /^(?:shutdown|restart|reboot|reload|reset|quit|exit|kill|flush|seal|stop)$/i
 const MAX_PROBES = 12
 
@@ -69,7 +68,7 @@ export async function parseChains(given: OpenApiDocument, options: ImportOptions
   const { parts, auth, headers } = stepPartsOf(calls, description, access, login, isTried)
   const records = new Records(parts, access.caller, notes, isTried ? line : undefined)
   const placed = await placedCalls(calls, resources, records, parts, notes)
-  const { steps, flow, sent, transactions } = flowOf(placed.visits, calls, MAX_STEPS - 1, notes)
+  const { steps, flow, sent, transactions, load } = flowOf(placed.visits, calls, MAX_STEPS - 1, notes)
   noteProblems(placed, sent, notes)
   if (sent.size === 0 && !isTried && !access.isGiven) return undefined
   if (sent.size === 0) throw withLeftRecords(nothingWorks(notes), notes)
@@ -85,7 +84,7 @@ export async function parseChains(given: OpenApiDocument, options: ImportOptions
   const env = { ...description.security.env, ...access.settings.env }
   const spec = requireTaskSpec({
     ...nameFrom(text(document.follow(document.root['info'])['title'])),
-    load: LOAD,
+    load,
     thresholds: ['errors < 1%'],
     ...access.settings,
     env: Object.fromEntries(environmentNamesIn(sending).map((name) => [name, env[name] ?? ''])),

@@ -17,11 +17,19 @@ export interface Flow {
   /** The operations that the task sends. */
   sent: Set<Call>
   transactions: number
+  /** Long enough to compare each step with a baseline. */
+  load: { users: number; duration: string }
 }
 
 /** Of five iterations, four only read. */
 const READS_PER_WRITE = 4
 const PAUSE = '1s-2s'
+/** With that pause and the responses. */
+const ITERATION_S = 1.7
+const USERS = 10
+/** How often the rarest transaction should run. With fewer responses, a gate often cannot judge its steps. */
+const RUNS_OF_RAREST = 10
+const MAX_MINUTES = 10
 const MAX_WEIGHT = 1000
 
 interface Transaction {
@@ -79,7 +87,13 @@ export function flowOf(visits: readonly Visit[], calls: readonly Call[], room: n
     flow: [...(choose.length === 1 ? choose[0]!.do : [{ choose }]), { pause: PAUSE }],
     sent,
     transactions: fitting.length,
+    load: loadOf(choose.map((one) => one.weight!)),
   }
+}
+
+function loadOf(weights: readonly number[]): Flow['load'] {
+  const iterations = (RUNS_OF_RAREST * weights.reduce((sum, one) => sum + one, 0)) / Math.min(...weights)
+  return { users: USERS, duration: `${Math.min(MAX_MINUTES, Math.ceil((iterations * ITERATION_S) / USERS / 60))}m` }
 }
 
 /** A creation may offer a second id, for the fields that refer to its record. */

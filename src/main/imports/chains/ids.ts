@@ -2,7 +2,7 @@ import { decodedIfValid } from '../../../shared/if-valid.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { formatJsonPath, valuesAtPath } from '../../../shared/task/expressions/json-path.ts'
 import { list, record } from '../common/foreign.ts'
-import { namesIn } from '../openapi/document.ts'
+import { pointerParts } from '../openapi/document.ts'
 import { isIdName } from '../openapi/made-up-ids.ts'
 import { scalar } from '../openapi/parameters.ts'
 import { answerHeader, isScalar, type Answer } from './answers.ts'
@@ -63,7 +63,7 @@ function inHeader(name: string): Place {
 
 function pointerIn(link: string | undefined): Path | undefined {
   return link?.startsWith('$response.body#')
-    ? namesIn(link).map((name) => (/^\d+$/.test(name) ? Number(name) : name))
+    ? pointerParts(link).map((name) => (/^\d+$/.test(name) ? Number(name) : name))
     : undefined
 }
 

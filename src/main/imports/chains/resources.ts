@@ -1,7 +1,7 @@
 import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { READING_METHODS } from '../../../shared/task/import-record.ts'
 import { percentEncoded, record, text } from '../common/foreign.ts'
-import { namesIn, type OpenApiDocument } from '../openapi/document.ts'
+import { pointerParts, type OpenApiDocument } from '../openapi/document.ts'
 import { isIdName } from '../openapi/made-up-ids.ts'
 import { parametersIn, successesOf, type Operation } from '../openapi/operations.ts'
 import { scalar } from '../openapi/parameters.ts'
@@ -174,7 +174,7 @@ function addByLinks(calls: readonly Call[], document: OpenApiDocument): void {
 
 /** `#/paths/~1orders~1{id}/get` becomes `GET /orders/{id}`. */
 function nameIn(operationRef: unknown): string {
-  const [, path = '', method = ''] = namesIn(text(operationRef)?.replace(/^.*#/, '#') ?? '')
+  const [, path = '', method = ''] = pointerParts(text(operationRef)?.replace(/^.*#/, '#') ?? '')
   return `${method.toUpperCase()} ${path}`
 }
 

@@ -61,13 +61,13 @@ function documentOf(root: Foreign, unreadable: ReadonlyMap<string, string>, note
 
 /** Follows a JSON pointer (RFC 6901) such as `#/paths/~1orders/get`. It may lead through further references. */
 function valueAt(root: Foreign, reference: string): unknown {
-  const names = namesIn(reference)
+  const names = pointerParts(reference)
   let at: unknown = root
   for (let references = 0; names.length > 0 && at !== undefined;) {
     const inner = Array.isArray(at) ? list(at)[Number(names[0])] : member(at, names[0]!)
     const further = text(member(at, '$ref'))
     if (inner === undefined && further?.startsWith('#') === true && references++ < MAX_CHAIN) {
-      names.unshift(...namesIn(further))
+      names.unshift(...pointerParts(further))
       at = root
     } else {
       names.shift()
@@ -78,7 +78,7 @@ function valueAt(root: Foreign, reference: string): unknown {
 }
 
 /** The parts of a JSON pointer. */
-export function namesIn(reference: string): string[] {
+export function pointerParts(reference: string): string[] {
   return reference
     .split('/')
     .slice(1)

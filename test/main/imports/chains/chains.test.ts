@@ -283,6 +283,8 @@ describe('without a trial', () => {
     const operations = new Set(spec.steps!.map(({ name }) => name.replace(' (new)', '')))
     expect(taken.find(({ key }) => key.endsWith('chains'))!.params).toMatchObject({ n: operations.size, all: 800 })
     expect(operations.size).toBe(200)
+    // One of 250 iterations is a certain write.
+    expect(spec.load.duration).toBe('8m')
   })
 })
 
