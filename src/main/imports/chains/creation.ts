@@ -7,7 +7,7 @@ import { failure, type Answer } from './answers.ts'
 import { UNIQUE } from './bodies.ts'
 import { newValues, type Values } from './caller.ts'
 import { createdIds, recordIn, valueOfPath, type CreatedId } from './ids.ts'
-import { isWithinOwn, supplyOf, type Records, type Supply } from './records.ts'
+import { isWithinOwn, supplyOf, withNeeds, type Records, type Supply } from './records.ts'
 import type { Call, Resource, Source } from './resources.ts'
 import type { Planned } from './steps.ts'
 
@@ -225,10 +225,10 @@ async function isListed(creation: Creation, values: Values): Promise<boolean> {
   return showsUnique(call && (await records.send(records.plan(call, needs), values, true)), values)
 }
 
-/** A list under an own parent has the parent's unique text too, so it says nothing. */
+/** The own records that it needs have the same unique text, and a list may show them, so it then says nothing. */
 function listOf({ resource, needs }: Creation): Call | undefined {
-  const hasIds = ({ takes }: Call): boolean => takes.every((one) => supplyOf(one.resource, needs)?.isOwn === false)
-  return resource.lists.map(({ call }) => call).find(hasIds)
+  const hasIds = ({ takes }: Call): boolean => takes.every((one) => supplyOf(one.resource, needs) !== undefined)
+  return withNeeds(needs).some(({ isOwn }) => isOwn) ? undefined : resource.lists.map(({ call }) => call).find(hasIds)
 }
 
 function showsUnique(answer: Answer | undefined, values: Values): boolean {

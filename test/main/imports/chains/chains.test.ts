@@ -382,6 +382,15 @@ describe('a trial', () => {
     })
   })
 
+  test('does not take the parent in a list for the record of a creation that has failed', async () => {
+    const { document } = await thingServer(({ method, path }, all) =>
+      path === '/parts' ? (method === 'POST' ? [500] : [200, [...all.values()]]) : undefined,
+    )
+    const post = { requestBody: json(object({ name: TEXT, thingId: NUMBER }, ['thingId'])) }
+    const result = await tried(document(things({ '/parts': { get: {}, post }, '/parts/{id}': { delete: {} } })), {})
+    expect(skippedOf(result)).toEqual({ 'POST /parts': 'failed', 'DELETE /parts/{id}': 'needs-failed' })
+  })
+
   test('sends the password to another server only if the user names it', async () => {
     const [shop, other] = [await thingServer(), await describedShop()]
     const components = {
