@@ -37,6 +37,8 @@ const FRAME = /^\s+at (?:async )?(.+):(\d+):\d+\)?$/gm
 
 export class TaskCode {
   readonly usesPromises: boolean
+  /** Holds for the whole task or not at all, because one script can call the functions of another. */
+  readonly usesRequestSimply: boolean
   readonly #byLabel: ReadonlyMap<string, CodePlace>
   /** The common names that no script of the task can change. */
   readonly #constants: readonly string[]
@@ -47,6 +49,8 @@ export class TaskCode {
     this.usesPromises = places.some(usesPromises)
     this.#places = places
     this.#constants = constantNames(places)
+    this.usesRequestSimply =
+      this.#constants.includes('pm') && !places.some(({ text }) => parsedCode(text).needsRequestObjects)
     this.#byLabel = new Map(places.map((place) => [place.label, place]))
   }
 

@@ -200,16 +200,20 @@ export function plainHeader(key: string, value: string): Sdk.Header {
   return header
 }
 
+/** Null unless it is an object with only the texts `key` and `value`. */
+export function plainPairOf(given: unknown): [key: string, value: string] | null {
+  const fields = Object(given) as Record<string, unknown>
+  const { key, value } = fields
+  const isPlain = Object.getPrototypeOf(fields) === Object.prototype && Object.keys(fields).length === 2
+  return isPlain && typeof key === 'string' && typeof value === 'string' ? [key, value] : null
+}
+
 /** For the headers that scripts add. Unusual arguments are left to the library. */
 function speedUpHeaders(): void {
   const create = sdk.Header.create.bind(sdk.Header) as (...values: unknown[]) => Sdk.Header
   sdk.Header.create = (given?: unknown, ...others: unknown[]) => {
-    const fields = Object(given) as Record<string, unknown>
-    const { key, value } = fields
-    const isPlain = Object.getPrototypeOf(fields) === Object.prototype && Object.keys(fields).length === 2
-    return isPlain && typeof key === 'string' && typeof value === 'string'
-      ? plainHeader(key, value)
-      : create(given, ...others)
+    const pair = plainPairOf(given)
+    return pair === null ? create(given, ...others) : plainHeader(...pair)
   }
 }
 

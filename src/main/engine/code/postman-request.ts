@@ -16,13 +16,33 @@ import {
   withPartTexts,
 } from './request-parts.ts'
 import type { Pair, PartsAuth, PartsBody, RequestParts, RequestRoute } from './request-parts.ts'
+import { sharedRequest, SimpleRequest, type SharedRequest } from './simple-request.ts'
 import type { StepRequest, StepRequestParts } from './step-request.ts'
 import { compilePlainText } from './task-variables.ts'
 import type { VariableScope } from './variable-scopes.ts'
 
 export function compilePostmanRequest(parts: StepRequestParts): (flight: Flight) => StepRequest {
   const written = compileWritten(parts)
-  return (flight) => new PostmanRequest(parts, () => written(flight))
+  let last: { written: RequestParts; shared: SharedRequest } | undefined
+  const modelOf: ModelOf = (request) => {
+    if (!parts.isUsedSimply) return postmanRequest(withoutAdded(request, parts.step.postman!))
+    if (last?.written !== request)
+      last = { written: request, shared: sharedRequest(withoutAdded(request, parts.step.postman!)) }
+    return new SimpleRequest(last.shared)
+  }
+  return (flight) => new PostmanRequest(parts, () => written(flight), modelOf)
+}
+
+type Model = Sdk.Request | SimpleRequest
+/** Makes the `pm.request` of the scripts before a request. */
+type ModelOf = (written: RequestParts) => Model
+
+function withoutAdded(written: RequestParts, origin: PostmanOrigin): RequestParts {
+  return { ...written, headers: written.headers.filter((one) => !isAdded(one, origin)) }
+}
+
+function isAdded([name]: Pair, { added }: PostmanOrigin): boolean {
+  return added?.includes(name) === true
 }
 
 /** A request of Postman. Code sees it with `{{name}}`, and the variables are replaced when the scripts have ended. */
@@ -31,24 +51,27 @@ class PostmanRequest implements StepRequest {
   readonly #origin: PostmanOrigin
   readonly #step: Pick<StepRequestParts, 'step' | 'habits' | 'warn'>
   readonly #written: () => RequestParts
+  readonly #modelOf: ModelOf
   /** What the model was made from. */
   #parts: RequestParts | null = null
   /** Set once the request is sent. Few scripts look at it then. */
   #shown: (() => RequestParts) | null = null
-  #model: Sdk.Request | null = null
+  #model: Model | null = null
 
-  constructor({ route, step, habits, warn }: StepRequestParts, written: () => RequestParts) {
+  constructor({ route, step, habits, warn }: StepRequestParts, written: () => RequestParts, modelOf: ModelOf) {
     this.#route = route
     this.#origin = step.postman!
     this.#step = { step, habits, warn }
     this.#written = written
+    this.#modelOf = modelOf
   }
 
   get model(): Sdk.Request {
-    if (this.#model !== null) return this.#model
-    if (this.#shown !== null) return (this.#model = postmanRequest((this.#parts = this.#shown())))
-    const written = (this.#parts = this.#written())
-    return (this.#model = postmanRequest({ ...written, headers: written.headers.filter((one) => !this.#isAdded(one)) }))
+    this.#model ??=
+      this.#shown === null
+        ? this.#modelOf((this.#parts = this.#written()))
+        : postmanRequest((this.#parts = this.#shown()))
+    return this.#model as Sdk.Request
   }
 
   finish(variables: VariableScope): CompiledRequest {
@@ -61,7 +84,7 @@ class PostmanRequest implements StepRequest {
       parts.url = parts.url.replace(/^\s*(?:[a-z][a-z\d+.-]*:\/\/)?[^/?#]*/i, () => server.replace(/\/+$/, ''))
     const body = sentBody(parts, this.#step)
     const isEmpty = body === null || (body.mode === 'raw' && body.raw === '')
-    const sent = isEmpty ? parts.headers.filter((one) => !this.#isAdded(one) || !isType(one)) : parts.headers
+    const sent = isEmpty ? parts.headers.filter((one) => !isAdded(one, this.#origin) || !isType(one)) : parts.headers
     const encoded = encodedRequest({ ...parts, headers: sent, body }, this.#route)
     for (const name of this.#origin.given ?? [])
       if (!isSentAsWritten(name, written, encoded)) this.#step.warn(msg('code.givenHeaderChanged', { name }))
@@ -80,18 +103,14 @@ class PostmanRequest implements StepRequest {
     return !hasSameType || body?.mode !== written.body?.mode
   }
 
-  #isAdded([name]: Pair): boolean {
-    return this.#origin.added?.includes(name) === true
-  }
-
   /** The request after the scripts, with the headers that Postman adds only then. */
-  #changed(model: Sdk.Request, written: RequestParts): RequestParts {
-    const parts = partsOfRequest(model, written.body)
+  #changed(model: Model, written: RequestParts): RequestParts {
+    const parts = model instanceof SimpleRequest ? model.parts() : partsOfRequest(model, written.body)
     const kindOf = ({ body }: RequestParts): unknown => (body?.mode === 'raw' && body.language) || body?.mode
     const hasSameType = kindOf(parts) === kindOf(written)
     const added = written.headers.filter(
       (one) =>
-        this.#isAdded(one) &&
+        isAdded(one, this.#origin) &&
         findHeader(parts.headers, one[0].toLowerCase()) === undefined &&
         (hasSameType || !isType(one)),
     )
@@ -148,7 +167,7 @@ function isType([name]: Pair): boolean {
   return name.toLowerCase() === 'content-type'
 }
 
-/** Returns the request of a step in Postman's syntax. */
+/** Returns the request of a step in Postman's syntax. It is the same object while its values stay, so nobody may change it. */
 function compileWritten(ofStep: StepRequestParts): (flight: Flight) => RequestParts {
   const { step, sources, requests } = ofStep
   const auth = ofStep.auth && isGivenHeader(step, headerOfAuth(ofStep.auth)) ? undefined : ofStep.auth
@@ -164,25 +183,43 @@ function compileWritten(ofStep: StepRequestParts): (flight: Flight) => RequestPa
     auth: step.auth === 'none' ? { type: 'noauth', values: {} } : auth === undefined ? null : writtenAuth(auth),
   }
   const texts = new Map<string, (n: number) => string>()
+  const places: string[] = []
   withPartTexts(written, (text) => {
-    if (text.includes('{{')) texts.set(text, compilePlainText(text, { ...sources, seed: sources.seed + texts.size }))
+    if (!text.includes('{{')) return text
+    texts.set(text, compilePlainText(text, { ...sources, seed: sources.seed + texts.size }))
+    places.push(text)
     return text
   })
-  return (flight) => {
-    requests.enter(flight)
-    const parts = withPartTexts(written, (text) => texts.get(text)?.(flight.n) ?? text)
+  const fillers = places.map((text) => texts.get(text)!)
+  const partsWith = (values: readonly string[], token: string, leftOut: readonly (string | null)[]): RequestParts => {
+    let place = 0
+    const parts = withPartTexts(written, (text) => (texts.has(text) ? values[place++]! : text))
     if (hasBase) parts.url = base.text + parts.url
-    if (auth?.type === 'oauth2') parts.auth = { type: 'bearer', values: { token: sources.token?.() ?? '' } }
-    const leftOut = requests.leftOut(flight)
+    if (auth?.type === 'oauth2') parts.auth = { type: 'bearer', values: { token } }
     if (leftOut.includes(null)) parts.auth = null
     if (leftOut.length > 0) parts.headers = parts.headers.filter(([name]) => !leftOut.includes(name))
-    if (body !== undefined) return kind === undefined ? parts : { ...parts, body: bodyOfKind(kind, parts.body) }
+    return body === undefined || kind === undefined ? parts : { ...parts, body: bodyOfKind(kind, parts.body) }
+  }
+  let last: { values: string[]; token: string; leftOut: readonly (string | null)[]; parts: RequestParts } | undefined
+  return (flight) => {
+    requests.enter(flight)
+    const values = fillers.map((fill) => fill(flight.n))
+    const token = auth?.type === 'oauth2' ? (sources.token?.() ?? '') : ''
+    const leftOut = requests.leftOut(flight)
+    if (last?.token !== token || !isSameList(last.values, values) || !isSameList(last.leftOut, leftOut))
+      last = { values, token, leftOut, parts: partsWith(values, token, leftOut) }
+    const { parts } = last
+    if (body !== undefined) return parts
     const built = requests.builtFor(flight)
     const type = built.headers.filter(
       ([name]) => name === 'Content-Type' && !parts.headers.some(([own]) => /^content-type$/i.test(own)),
     )
     return { ...parts, headers: [...parts.headers, ...type], body: built.body && { mode: 'file', bytes: built.body } }
   }
+}
+
+function isSameList<T>(one: readonly T[], other: readonly T[]): boolean {
+  return one.length === other.length && one.every((item, i) => item === other[i])
 }
 
 function headerOfAuth(auth: AuthSpec): string | null {

@@ -101,6 +101,10 @@ function enabledIn(list: unknown): Entry[] {
 
 const pairOf = ({ key, value }: Entry): Pair => [codeText(key ?? ''), codeText(value ?? '')]
 
+export function enabledPairs(list: unknown): Pair[] {
+  return enabledIn(list).map(pairOf)
+}
+
 /**
  * Code may also have replaced a part by a text or a plain object.
  * @param before the body that the request was made with. Code cannot read files, so they can only come from there.
@@ -111,7 +115,7 @@ export function partsOfRequest(request: Sdk.Request, before: PartsBody | null = 
   return {
     method: String(method).toUpperCase(),
     url: typeof url === 'string' ? url : (sdk.Url.isUrl(url) ? (url as Sdk.Url) : new sdk.Url(url)).toString(),
-    headers: enabledIn(list).map(pairOf),
+    headers: enabledPairs(list),
     body: bodyOfParts(body, before),
     auth: authOfParts(auth),
   }
@@ -124,7 +128,7 @@ export function bodyOfParts(given: unknown, before: PartsBody | null): PartsBody
   const { mode, raw, urlencoded, formdata, graphql, options, disabled } = { ...body } as Record<string, unknown>
   if (disabled === true) return null
   if (mode === 'file') return before?.mode === 'file' ? before : null
-  if (mode === 'urlencoded') return { mode, fields: enabledIn(urlencoded).map(pairOf) }
+  if (mode === 'urlencoded') return { mode, fields: enabledPairs(urlencoded) }
   if (mode === 'formdata') return { mode, parts: enabledIn(formdata).map((entry) => partOfEntry(entry, before)) }
   if (mode === 'graphql') return { mode, graphql: graphqlTexts({ ...(graphql as object) }) }
   if (raw == null || raw === '') return null
@@ -153,10 +157,7 @@ function graphqlTexts({ query = '', operationName, variables }: Record<string, u
 export function authOfParts(given: unknown): PartsAuth | null {
   if (given == null) return null
   const auth = given instanceof sdk.RequestAuth ? given : new sdk.RequestAuth(given)
-  return {
-    type: String(Reflect.get(auth, 'type')),
-    values: Object.fromEntries(enabledIn(auth.parameters()).map(pairOf)),
-  }
+  return { type: String(Reflect.get(auth, 'type')), values: Object.fromEntries(enabledPairs(auth.parameters())) }
 }
 
 /** Applies a change to every text. */

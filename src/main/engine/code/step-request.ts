@@ -38,6 +38,8 @@ export interface StepRequestParts {
   sources: ValueSources
   requests: StepRequests
   route: RequestRoute
+  /** No code needs more of `pm.request` than a `SimpleRequest` has. */
+  isUsedSimply: boolean
   warn: (message: Text) => void
 }
 

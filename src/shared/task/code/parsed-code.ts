@@ -1,6 +1,7 @@
 import { parse, type AnyNode, type Program } from 'acorn'
 import { changedBy } from './changed-names.ts'
 import { ANY, newUses, noteUses, type Uses } from './code-uses.ts'
+import { needsRequestObjects } from './simple-uses.ts'
 import { boundBy, isFunction, literalText, nameOf, namesOfPattern, walk } from './syntax-tree.ts'
 import { watchedPlaces, type WatchedPlace } from './watched-places.ts'
 
@@ -16,6 +17,8 @@ interface ParsedCode {
   declared: string[]
   /** The names that it may declare, assign or delete anywhere. */
   changed: Set<string>
+  /** It may use `pm.request` in more than the simple ways. */
+  needsRequestObjects: boolean
   parts: Statement[]
   /** The calls of `require` with a text, except within a `try`, which expects that the module may be missing. */
   required: { name: string; start: number; isAlways: boolean }[]
@@ -58,7 +61,7 @@ export function parsedCode(text: string | undefined): ParsedCode {
 
 function emptyCode(): ParsedCode {
   const lists = { declared: [], parts: [], required: [], watched: [] }
-  return { error: null, isAsync: false, uses: newUses(), changed: new Set(), ...lists }
+  return { error: null, isAsync: false, uses: newUses(), changed: new Set(), needsRequestObjects: false, ...lists }
 }
 
 function unknownCode(): ParsedCode {
@@ -77,6 +80,7 @@ function read(text: string): ParsedCode {
     const scope = path.findLast(isFunction) ?? program
     for (const name of boundBy(node)) own.set(scope, (own.get(scope) ?? new Set<string>()).add(name))
     for (const name of changedBy(node, path)) parsed.changed.add(name)
+    parsed.needsRequestObjects ||= needsRequestObjects(node, path)
     if ('params' in node) own.set(node, new Set(node.params.flatMap(namesOfPattern)))
   })
   for (const statement of program.body) {

@@ -175,6 +175,7 @@ class CodedSteps implements CodeOfLane {
           sources: values,
           requests,
           route: routeOf(i),
+          isUsedSimply: code.usesRequestSimply && parts.adapters.length === 0,
           warn,
         }),
         habits,
