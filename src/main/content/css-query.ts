@@ -1,6 +1,6 @@
 import { compile, selectAll } from 'css-select'
 import { isTag, isText, type AnyNode, type Element } from 'domhandler'
-import { htmlOf, type MarkupQuery } from './markup.ts'
+import { pageOf, type MarkupQuery } from './markup.ts'
 
 /** Elements whose white space is part of their value. */
 const VERBATIM = /^(?:textarea|pre|script|style)$/
@@ -18,8 +18,11 @@ export function cssQuery(selector: string, attribute: string | undefined): Marku
       : elements.flatMap(({ attribs }) => attribs[attribute] ?? attribs[attribute.toLowerCase()] ?? [])
   return (markup, within) => {
     const item = within as Element | undefined
-    const nodes = selectAll<AnyNode, Element>(matches, item ?? htmlOf(markup))
-    const inside = valuesOf(nodes)
+    const page = pageOf(markup)
+    let found: Element[] | undefined
+    const nodes = () => (found ??= selectAll<AnyNode, Element>(matches, item ?? page.tree()))
+    const copies = item === undefined ? page.findCopies(selector, matches) : null
+    const inside = valuesOf(copies ?? nodes())
     const values = inside.length === 0 && item !== undefined && matches(item) ? valuesOf([item]) : inside
     return { values, exists: values.length > 0, nodes }
   }

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import type { Document } from 'domhandler'
+import { LazyPage } from './html/lazy-page.ts'
 import { parsePage, parseUtf8, type PageOptions } from './html/parse-page.ts'
 
 /** A body in HTML or XML. */
@@ -7,8 +7,8 @@ export interface Markup {
   readonly body: Buffer
   /** Its Content-Type is that of HTML. */
   readonly hasHtmlType: boolean
-  /** Set by {@link htmlOf}. */
-  html?: Document
+  /** Set by {@link pageOf}. */
+  page?: LazyPage
 }
 
 export interface Selected {
@@ -16,8 +16,8 @@ export interface Selected {
   values: string[]
   /** Whether there is a match. For an XPath that computes a value: whether XPath takes it as true. */
   exists: boolean
-  /** The selected nodes, in which another query of the same language can search. */
-  nodes?: readonly object[]
+  /** Returns the selected nodes, in which another query of the same language can search. */
+  nodes?(): readonly object[]
 }
 
 /** Returns null if the body cannot be parsed. */
@@ -29,13 +29,12 @@ export function markupText({ body }: Markup): string {
 
 const WITHOUT_SCRIPTS: PageOptions = { scriptingEnabled: false, templateFragments: true }
 
-/** The tree that a browser without JavaScript builds. */
-export function htmlOf(markup: Markup): Document {
-  if (markup.html !== undefined) return markup.html
+/** The page as a browser without JavaScript reads it. */
+export function pageOf(markup: Markup): LazyPage {
+  if (markup.page !== undefined) return markup.page
   const bytes = isUtf8(markup.body) ? markup.body.toString('latin1').trimStart() : ''
   // Other characters at the start may be blanks, such as a byte order mark.
-  const page = bytes.startsWith('<')
-    ? parseUtf8(bytes, WITHOUT_SCRIPTS)
-    : parsePage(markupText(markup), WITHOUT_SCRIPTS)
-  return (markup.html = page.document)
+  return (markup.page = bytes.startsWith('<')
+    ? new LazyPage(bytes, parseUtf8, WITHOUT_SCRIPTS)
+    : new LazyPage(markupText(markup), parsePage, WITHOUT_SCRIPTS))
 }

@@ -1,7 +1,7 @@
 import { DOMImplementation, DOMParser, onErrorStopParsing } from '@xmldom/xmldom'
 import type { Document, Element, Node } from '@xmldom/xmldom'
 import { isComment, isTag, isText, type AnyNode } from 'domhandler'
-import { htmlOf, markupText, type Markup } from './markup.ts'
+import { markupText, pageOf, type Markup } from './markup.ts'
 
 /** A body as the DOM that XPath needs. */
 export interface XPathDocument {
@@ -26,7 +26,7 @@ function parsed(markup: Markup): XPathDocument | null {
   if (xml !== null) return indexed(xml, false)
   if (!mayBeHtml) return null
   const root = new DOMImplementation().createHTMLDocument(false)
-  copyHtml(htmlOf(markup).children, root, root)
+  copyHtml(pageOf(markup).tree().children, root, root)
   return indexed(root, true)
 }
 

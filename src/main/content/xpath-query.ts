@@ -50,7 +50,7 @@ export function xpathQuery(expression: string, namespaces: Readonly<Record<strin
       const text = result.stringForNode(node)
       return document.isHtml && node.nodeType !== node.ATTRIBUTE_NODE ? text.trim() : text
     })
-    return { values, exists: result.booleanValue(), nodes: found }
+    return { values, exists: result.booleanValue(), nodes: () => found }
   }
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { pageOf } from '../../../src/main/content/markup.ts'
 import { markupOf } from '../../../src/main/content/selectors.ts'
 import { compileExtractors } from '../../../src/main/engine/iteration/extraction/extractor.ts'
 import { JsonReader } from '../../../src/main/engine/json/json-reader.ts'
@@ -137,10 +138,9 @@ test('entities of a DTD are neither loaded nor expanded', () => {
 test('the selectors of a response share one tree, and a reused buffer gets a new one', () => {
   const page = response('text/html', '<p>1')
   extracted('css "p"', page)
-  const { html } = markupOf(page.head, page.body!)
-  expect(html).toBeDefined()
+  const tree = pageOf(markupOf(page.head, page.body!)).tree()
   expect(extracted('xpath "//p"', page)).toBe('1')
-  expect(markupOf(page.head, page.body!).html).toBe(html)
+  expect(pageOf(markupOf(page.head, page.body!)).tree()).toBe(tree)
   page.body!.write('<p>2')
   expect(extracted('xpath "//p"', page)).toBe('2')
 })

@@ -1,8 +1,9 @@
 import type { Document } from 'domhandler'
 import { Token, TokenizerMode } from 'parse5'
 import { WITH_FRAGMENTS, WITHOUT_FRAGMENTS } from './light-nodes.ts'
+import { closingOfComment, codeAt, endOfRawText, isLetter, UNFINISHED } from './markup-ends.ts'
 import { copyOf, textAt, tokensOf } from './page-strings.ts'
-import { codeAt, Tag, UNFINISHED } from './tag.ts'
+import { Tag } from './tag.ts'
 import { TreeBuilder } from './tree-builder.ts'
 
 /**
@@ -84,11 +85,6 @@ function nextMarkup(page: string, from: number): number {
   }
 }
 
-function isLetter(code: number): boolean {
-  const lower = code | 0x20
-  return lower >= 0x61 && lower <= 0x7a
-}
-
 /** Like the other `read` functions, returns the position after what it has read, or {@link UNFINISHED}. */
 function readMarkup(page: string, start: number, builder: TreeBuilder): number {
   const isEnd = page.charCodeAt(start + 1) === SLASH
@@ -118,12 +114,8 @@ function readDeclaration(page: string, start: number, builder: TreeBuilder): num
   return close + 1
 }
 
-/** `<!-->` and `<!--->` are whole comments. */
-const COMMENT_END_AT_ONCE = /-?>/y
-const COMMENT_END = /--!?>/g
-
 function readComment(page: string, from: number, builder: TreeBuilder): number {
-  const end = search(COMMENT_END_AT_ONCE, page, from) ?? search(COMMENT_END, page, from)
+  const end = closingOfComment(page, from)
   if (end === null) return UNFINISHED
   builder.onComment({ type: COMMENT, data: copyOf(page, from, end.index), location: null })
   return end.index + end[0].length
@@ -141,43 +133,9 @@ function readRawText(page: string, from: number, builder: TreeBuilder): number {
   const { tokenizer } = builder
   const { state } = tokenizer
   if (state === TokenizerMode.PLAINTEXT) return UNFINISHED
-  const to =
-    state === TokenizerMode.SCRIPT_DATA ? endOfScript(page, from) : endOfRawText(page, from, tokenizer.lastStartTagName)
+  const to = endOfRawText(page, from, tokenizer.lastStartTagName)
   if (to === UNFINISHED) return UNFINISHED
   if (to > from) builder.onText(page, from, to, state === TokenizerMode.RCDATA ? textAt : copyOf)
   tokenizer.state = TokenizerMode.DATA
   return to
-}
-
-/** By name. Only a handful of elements have raw text. */
-const END_TAGS: Record<string, RegExp> = {}
-
-function endOfRawText(page: string, from: number, name: string): number {
-  const endTag = (END_TAGS[name] ??= new RegExp(`</${name}[ \\n\\t\\f/>]`, 'gi'))
-  return search(endTag, page, from)?.index ?? UNFINISHED
-}
-
-/** What ends each state of a script. After `<!--`, a `<script>` hides the next `</script>`. */
-const PLAIN = /<\/script[ \n\t\f/>]|<!(?=--)/gi
-const ESCAPED = /<\/?script[ \n\t\f/>]|-->/gi
-const DOUBLE_ESCAPED = /<\/script[ \n\t\f/>]|-->/gi
-
-function endOfScript(page: string, from: number): number {
-  let state = PLAIN
-  for (let at = from; ;) {
-    const found = search(state, page, at)
-    if (found === null) return UNFINISHED
-    const [mark] = found
-    if (mark === '<!') state = ESCAPED
-    else if (mark === '-->') state = PLAIN
-    else if (!mark.startsWith('</')) state = DOUBLE_ESCAPED
-    else if (state === DOUBLE_ESCAPED) state = ESCAPED
-    else return found.index
-    at = found.index + mark.length
-  }
-}
-
-function search(pattern: RegExp, page: string, from: number): RegExpExecArray | null {
-  pattern.lastIndex = from
-  return pattern.exec(page)
 }

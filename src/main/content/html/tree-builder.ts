@@ -2,7 +2,8 @@ import type { Element } from 'domhandler'
 import { foreignContent, html, InsertionMode, Parser, Token } from 'parse5'
 import type { Htmlparser2TreeAdapterMap } from 'parse5-htmlparser2-tree-adapter'
 import { appendChild, appendText, createElement, type ReadText } from './light-nodes.ts'
-import { codeAt, Tag } from './tag.ts'
+import { codeAt } from './markup-ends.ts'
+import { Tag } from './tag.ts'
 import { MAX_PAGE_DEPTH } from '../../../shared/input-limits.ts'
 
 const { CHARACTER, END_TAG, WHITESPACE_CHARACTER } = Token.TokenType

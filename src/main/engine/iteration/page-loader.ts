@@ -10,7 +10,7 @@ import type { Flights } from './flights.ts'
 import type { Flight, FlightOwner } from './state/flight.ts'
 import type { IterationSink } from './state/iteration-sink.ts'
 import type { StepFailure } from './state/step-failure.ts'
-import { loadDecoding } from '../../content/html-entities.ts'
+import { loadDecoding } from '../../content/html/entities.ts'
 import { filesOfPage, filesOfStyle, type PageFile } from './pages/page-files.ts'
 import { PageLoad, type FileRequest } from './pages/page-load.ts'
 

@@ -119,3 +119,18 @@ export const narrowPieces = fc.oneof(
     ['<body>', '<b> <b\tid=1> <b\tid=&#49;> </b> <a\thref=x> </a> <p> </p> <div> </div> <table> <td> x <body\tid=2>'],
   ].map(([start, choice]) => several(oneOf([...choice!.split(' '), ' ', '\n']), 16).map((rest) => `${start}${rest}`)),
 )
+
+/** Heaps of fields among the elements in which the tree builder drops, moves or misreads them. Each has its own `id`. */
+export const fieldPieces = fc
+  .oneof(
+    ...[
+      '<svg> <svg> </svg> </svg> </svg> <svg/> <g> </g> <p> </p> <b> </b> <title>x</title> <desc>x</desc> <style> </style>',
+      '<svg> </svg> </svg> <title> </title> <desc> </desc> <foreignObject> <![CDATA[> ]]> <div> <script> </script> <math>',
+      '<select> </select> </select> <option> <optgroup> <table> <td> </table> <title> </title> <template> </template> <svg>',
+      '<table> </table> </table> <tr> <td> </td> <caption> <colgroup> <b> </b> <a> <div> <form> </form> <input\ttype=hidden>',
+      '<template> </template> </template> <table> </table> <tr> <td> <col> <title> </title> <svg></svg> <select></select>',
+      '<head> </head> <body> </body> </html> <frameset> <noscript> </noscript> <template> </template> <plaintext> \0',
+      `<a <a\r <input\r </a = =" =' " ' / > > b <!-- --> <? </ <script\r> </script\r> <!--<script>`,
+    ].map((choice) => several(oneOf([...choice.split(' '), '<input>', '<input>', '<meta>', 'x']), 14)),
+  )
+  .map((page) => page.replace(/<(?:input|meta)/g, (start, at: number) => `${start} id=${at} `))

@@ -1,4 +1,4 @@
-import { decodeAttribute, loadDecoding, loadEncoding } from '../../../content/html-entities.ts'
+import { decodeAttribute, loadDecoding, loadEncoding } from '../../../content/html/entities.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/engine.ts'
 import { inputError, problem } from '../../../../shared/errors.ts'
@@ -399,7 +399,7 @@ function compileItems(
 ): (exchange: Exchange, max: number) => Item[] {
   if (extraction.source === 'markup') {
     const select = compileSelector(extraction.selector, path)
-    return (exchange, max) => (select(exchange)?.nodes ?? []).slice(0, max).map((within) => ({ within }))
+    return (exchange, max) => (select(exchange)?.nodes?.() ?? []).slice(0, max).map((within) => ({ within }))
   }
   const finder = compileGroupFinder(('pattern' in extraction && extraction.pattern) || '', path)
   for (const field of fields)

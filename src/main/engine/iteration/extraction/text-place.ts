@@ -1,4 +1,4 @@
-import { encodeHtml } from '../../../content/html-entities.ts'
+import { encodeHtml } from '../../../content/html/entities.ts'
 import { hexPattern } from '../../../../shared/task/secrets/secret-spellings.ts'
 
 /** Finds texts in HTML, scripts, JSON and URLs, where special characters can be encoded in several ways at once. */

@@ -1,4 +1,4 @@
-import { tagReader } from '../extraction/html-tags.ts'
+import { tagFinder } from '../../../content/html/tag-finder.ts'
 
 /** A file that a page or a style sheet loads. */
 export interface PageFile {
@@ -21,8 +21,8 @@ const SOURCES: Readonly<Record<string, string>> = {
 }
 const FRAMES = new Set(['iframe', 'frame', 'object'])
 const LOADED_LINKS = /(?<!alternate )(?<!\S)(?:stylesheet|icon|preload|modulepreload)(?!\S)/i
-const readLoading = tagReader([...Object.keys(SOURCES), 'input', 'link', 'base'])
-const readAll = tagReader()
+const findLoading = tagFinder([...Object.keys(SOURCES), 'input', 'link', 'base'])
+const findAll = tagFinder()
 const STYLE_URL = /url\(\s*(?:"([^"]*)"|'([^']*)'|([^"'()\s]+))\s*\)/gi
 const STYLE_COMMENT = /\/\*[^]*?\*\//g
 const IMPORT = /@import\s+(?:url\(\s*)?(?:"([^"]*)"|'([^']*)'|([^"'()\s;]+))/gi
@@ -34,8 +34,10 @@ const IMPORT = /@import\s+(?:url\(\s*)?(?:"([^"]*)"|'([^']*)'|([^"'()\s;]+))/gi
 export function filesOfPage(html: string, address: string): PageFile[] {
   const files = new Map<string, PageFile>()
   let base = address
-  const read = /url\(/i.test(html) ? readAll : readLoading
-  read(html, (name, attributes) => {
+  const find = /url\(/i.test(html) ? findAll : findLoading
+  find(html, (tag) => {
+    const { name } = tag
+    const attributes = tag.attributes()
     if (name === 'base') base = URL.parse(attributes.get('href') ?? '', address)?.href ?? base
     const source = name === 'link' ? linkOf(attributes) : name === 'input' ? buttonOf(attributes) : SOURCES[name]
     const canLoad = FRAMES.has(name) || /stylesheet/i.test(attributes.get('rel') ?? '')

@@ -1,4 +1,4 @@
-import type { Document } from 'domhandler'
+import { LazyPage } from '../../../content/html/lazy-page.ts'
 import { parsePage, parseUtf8, type PageOptions } from '../../../content/html/parse-page.ts'
 import { PARSE_UTF8, type HtmlModule, type ModuleFactory } from '../../user-context.ts'
 import { Selection } from './selection.ts'
@@ -12,12 +12,12 @@ const AS_IN_K6: PageOptions = { scriptingEnabled: true, templateFragments: false
  * The page that was parsed last. Scripts often call `response.html()` several times, and parsing is slow.
  * Users can share a page, because k6 has no methods that change one.
  */
-let last: { source: string; parse: typeof parsePage; document: Document } | null = null
+let last: { source: string; parse: typeof parsePage; page: LazyPage } | null = null
 
 function selectionOf(source: string, parse: typeof parsePage, url: string): Selection {
   if (last?.source !== source || last.parse !== parse)
-    last = { source, parse, document: parse(source, AS_IN_K6).document }
-  return new Selection([last.document], url)
+    last = { source, parse, page: new LazyPage(source, parse, AS_IN_K6) }
+  return Selection.ofPage(last.page, url)
 }
 
 function parseHTML(text: string | null | undefined, url = ''): Selection {

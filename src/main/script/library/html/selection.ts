@@ -1,5 +1,6 @@
 import { Element, type AnyNode } from 'domhandler'
 import { jsonIfValid } from '../../../../shared/if-valid.ts'
+import type { LazyPage } from '../../../content/html/lazy-page.ts'
 import {
   ancestorsOf,
   attributeOf,
@@ -23,26 +24,40 @@ import { innerHtml } from './render.ts'
 type Target = string | Selection | HtmlElement
 type Callback = (index: number, one: Selection) => unknown
 
+/** The nodes of a selection in a page whose tree may not be built yet. */
+interface DeferredNodes {
+  /** Returns the nodes, for which it builds the tree. */
+  build(): readonly AnyNode[]
+  /** Copies of the nodes, which have another place than in the page. */
+  copies?: readonly AnyNode[]
+  /** Set if the selection is the whole page. */
+  page?: LazyPage
+}
+
 /** A selection of nodes on a page, with the jQuery-style methods that k6 offers. */
 export class Selection {
   /** Address of the page, for relative links. */
   readonly url: string
-  readonly #nodes: readonly AnyNode[]
+  #source: readonly AnyNode[] | DeferredNodes
   /** The selection that this one was made from. */
   readonly #origin: Selection | null
 
-  constructor(nodes: readonly AnyNode[], url: string, origin: Selection | null = null) {
-    this.#nodes = nodes
+  constructor(nodes: readonly AnyNode[] | DeferredNodes, url: string, origin: Selection | null = null) {
+    this.#source = nodes
     this.url = url
     this.#origin = origin
   }
 
+  static ofPage(page: LazyPage, url: string): Selection {
+    return new Selection({ build: () => [page.tree()], page }, url)
+  }
+
   size(): number {
-    return this.#nodes.length
+    return this.#nodesOrCopies.length
   }
 
   find(target: Target): Selection {
-    if (typeof target === 'string') return this.#with(find(this.#nodes, matcher(target)))
+    if (typeof target === 'string') return this.#findBySelector(target)
     return this.#with(nodesOf(target).filter((node) => this.#nodes.some((outer) => isInside(node, outer))))
   }
 
@@ -128,21 +143,23 @@ export class Selection {
   }
 
   first(): Selection {
-    return this.#with(this.#nodes.slice(0, 1))
+    return this.slice(0, 1)
   }
 
   last(): Selection {
-    return this.#with(this.#nodes.slice(-1))
+    return this.slice(-1)
   }
 
   /** A negative position counts from the end. */
   eq(position: number): Selection {
-    const node = this.#nodes.at(position)
-    return this.#with(node === undefined ? [] : [node])
+    return this.#part((nodes) => {
+      const node = nodes.at(position)
+      return node === undefined ? [] : [node]
+    })
   }
 
   slice(start: number, end?: number): Selection {
-    return this.#with(this.#nodes.slice(start, end))
+    return this.#part((nodes) => nodes.slice(start, end))
   }
 
   /** The selection before the last call that changed it, as in jQuery. */
@@ -160,19 +177,19 @@ export class Selection {
   }
 
   attr<T>(name: string, missing?: T): string | T | undefined {
-    return attributeOf(this.#nodes[0], name) ?? missing
+    return attributeOf(this.#nodesOrCopies[0], name) ?? missing
   }
 
   data(name?: string): unknown {
-    return name === undefined ? dataValues(this.#nodes[0]) : dataOf(this.#nodes[0], name)
+    return name === undefined ? dataValues(this.#nodesOrCopies[0]) : dataOf(this.#nodesOrCopies[0], name)
   }
 
   val(): string | string[] | undefined {
-    return formFieldValue(this.#nodes[0])
+    return formFieldValue(this.#nodesOrCopies[0])
   }
 
   serializeArray(): FormValue[] {
-    return formValues(this.#nodes)
+    return formValues(this.#nodesOrCopies)
   }
 
   serializeObject(): Record<string, string | string[] | undefined> {
@@ -193,9 +210,9 @@ export class Selection {
   map(callback: Callback): unknown[] | Promise<unknown[]> {
     requireFunction(callback, 'map')
     const results: unknown[] = []
-    const done = inTurn(this.#nodes, (node, i) => {
+    const done = inTurn(this.#nodesOrCopies, (_, i) => {
       try {
-        const result = callback(i, this.#with([node]))
+        const result = callback(i, this.eq(i))
         if (result instanceof Promise) return result.then((value) => results.push(value), ignore)
         results.push(result)
       } catch {
@@ -214,7 +231,7 @@ export class Selection {
   }
 
   toArray(): Selection[] {
-    return this.#nodes.map((node) => this.#with([node]))
+    return this.#nodesOrCopies.map((_, i) => this.eq(i))
   }
 
   /**
@@ -233,6 +250,30 @@ export class Selection {
   /** Returns the parser's nodes behind a selection. It is static to hide it from scripts. */
   static nodesOf(selection: Selection): readonly AnyNode[] {
     return selection.#nodes
+  }
+
+  get #nodes(): readonly AnyNode[] {
+    if ('build' in this.#source) this.#source = this.#source.build()
+    return this.#source
+  }
+
+  /** For questions that do not depend on the place of a node in its page. */
+  get #nodesOrCopies(): readonly AnyNode[] {
+    return ('build' in this.#source ? this.#source.copies : undefined) ?? this.#nodes
+  }
+
+  #findBySelector(selector: string): Selection {
+    const matches = matcher(selector)
+    const build = () => find(this.#nodes, matches)
+    const copies = 'build' in this.#source ? this.#source.page?.findCopies(selector, matches) : null
+    return copies == null ? this.#with(build()) : new Selection({ build, copies }, this.url, this)
+  }
+
+  /** Selects nodes by their positions. */
+  #part(pick: (nodes: readonly AnyNode[]) => readonly AnyNode[]): Selection {
+    const build = () => pick(this.#nodes)
+    const copies = 'build' in this.#source ? this.#source.copies : undefined
+    return copies === undefined ? this.#with(build()) : new Selection({ build, copies: pick(copies) }, this.url, this)
   }
 
   #with(nodes: readonly AnyNode[]): Selection {
