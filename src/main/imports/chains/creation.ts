@@ -7,7 +7,7 @@ import { failure, type Answer } from './answers.ts'
 import { UNIQUE } from './bodies.ts'
 import { newValues, type Values } from './caller.ts'
 import { createdIds, recordIn, valueOfPath, type CreatedId } from './ids.ts'
-import { isWithinOwn, supplyOf, withNeeds, type Records, type Supply } from './records.ts'
+import { isWithinOwn, supplyOf, withIds, withNeeds, type Records, type Supply } from './records.ts'
 import type { Call, Resource, Source } from './resources.ts'
 import type { Planned } from './steps.ts'
 
@@ -120,12 +120,6 @@ function supplyWith(
   }
   if (resource.remove !== undefined) supply.removals.push(records.plan(resource.remove, [supply]))
   return supply
-}
-
-function withIds(supply: Supply, answer: Answer, values: Values): Values {
-  const ids = supply.idsIn(answer, values, 0)
-  for (const [i, name] of supply.variables.entries()) values.set(name, ids[i])
-  return values
 }
 
 /** The supply with the id that is proven, which is added to `values`. */

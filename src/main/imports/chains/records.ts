@@ -51,6 +51,13 @@ export function supplyOf(resource: Resource, supplies: readonly Supply[]): Suppl
   return all.find((one) => one.resource === resource) ?? all.find((one) => one.resource === resource.alias)
 }
 
+/** Adds the ids in the answer of a supply to the values, and returns these. @param sample as for `idsIn`. */
+export function withIds(supply: Supply, answer: Answer, values: Values, sample = 0): Values {
+  const ids = supply.idsIn(answer, values, sample)
+  for (const [i, name] of supply.variables.entries()) values.set(name, ids[i])
+  return values
+}
+
 /** The first supply that does not work. */
 export function brokenIn(supplies: readonly Supply[]): Supply | undefined {
   return withNeeds(supplies).find(({ problem }) => problem !== undefined)
@@ -110,7 +117,9 @@ export class Records {
         ? [UNIQUE]
         : (supplyOf(resource, supplies) ?? supplies.at(-1)!).variables.slice(-resource.names.length)
     const planned = plannedStep(call, variablesOf, wish, this.#parts)
-    return creates === undefined ? planned : { ...planned, step: { ...planned.step, thinkTime: AFTER_CREATION } }
+    return creates === undefined
+      ? planned
+      : { ...planned, isCreation: true, step: { ...planned.step, thinkTime: AFTER_CREATION } }
   }
 
   /** Why a step cannot be part of a task. */
@@ -135,7 +144,7 @@ export class Records {
         msg('chains.checkServer'),
         'server',
       )
-    const isCreated = planned.step.thinkTime !== undefined && (answer.ok || answer.status === 303)
+    const isCreated = planned.isCreation === true && (answer.ok || answer.status === 303)
     if (isCreated) await sleep(SETTLE_MS)
     return isCreated ? { ...answer, ok: true } : answer
   }
@@ -185,10 +194,12 @@ export class Records {
     try {
       for (const supply of withNeeds(supplies)) {
         const answer = await this.send(supply.planned, values)
-        const ids = answer.ok ? supply.idsIn(answer, values, sample) : [undefined]
-        if (answer.ok && supply.isOwn && ids.includes(undefined)) this.noteLeft(supply, values)
-        if (ids.includes(undefined)) return outcome
-        for (const [i, name] of supply.variables.entries()) values.set(name, ids[i])
+        if (!answer.ok) return outcome
+        if (supply.idsIn(answer, values, sample).includes(undefined)) {
+          if (supply.isOwn) this.noteLeft(supply, values)
+          return outcome
+        }
+        withIds(supply, answer, values, sample)
         opened.push(supply)
       }
       outcome.result = await work(values)

@@ -18,6 +18,7 @@ export interface Planned {
   body: BodyValues | undefined
   /** An id or a key that it sends is from the description, so it may change a record of somebody else. */
   hasForeignId: boolean
+  isCreation?: true
 }
 
 export interface StepParts extends Pick<RequestParts, 'document' | 'samples' | 'security'> {

@@ -8,7 +8,7 @@ import { isOwnName, MARK } from './bodies.ts'
 import type { Values } from './caller.ts'
 import { brokenSupply, outlivesParent, provenSupply, type Creation } from './creation.ts'
 import { listedIds, valueOfPath, type Items } from './ids.ts'
-import { brokenIn, isWithinOwn, supplyOf, withNeeds, wordsIn, type Records, type Supply } from './records.ts'
+import { brokenIn, isWithinOwn, supplyOf, withIds, withNeeds, wordsIn, type Records, type Supply } from './records.ts'
 import type { Call, Resource, Source } from './resources.ts'
 import type { Planned, StepParts } from './steps.ts'
 import { plainName, refersTo, segmentsOf, wordsOfName } from './words.ts'
@@ -200,8 +200,7 @@ export class Supplies {
       .filter((supply) => !supply.idsIn(answer, values, 0).includes(undefined))
     if (resource.read === undefined || !records.isTried) return candidates[0]
     for (const supply of candidates.slice(0, 3)) {
-      const ids = supply.idsIn(answer, values, 0)
-      const known = new Map([...values, ...supply.variables.map((name, i) => [name, ids[i]] as const)])
+      const known = withIds(supply, answer, new Map(values))
       if ((await records.send(records.plan(resource.read, [supply]), known)).ok) return supply
     }
     return candidates[0]
