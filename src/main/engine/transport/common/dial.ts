@@ -11,6 +11,7 @@ import { describeSocketError } from './failure.ts'
 import type { Failure } from './failure.ts'
 import { openTunnel, proxyFailure, tunnelRequest } from './proxy.ts'
 import { loadTls } from '../../../system/tls.ts'
+import { certificateReaderFor } from './server-certificate.ts'
 import { secureContextOf } from './tls-context.ts'
 import { setAwakeTimeout } from '../../../system/awake-clock.ts'
 import { nextLocalIp } from '../../../system/local-ips.ts'
@@ -77,16 +78,18 @@ export function firstHopOf({
   return proxy === null ? routeTo(routes, host, port) : { ...endpointOf(new URL(proxy)), addresses: null }
 }
 
+type TlsOptions = ConnectionOptions & Pick<TLSSocket, 'getPeerCertificate'>
+
 /** The stages of opening a connection, in order; null for those that are not needed. */
 interface Stages {
   port: number
   hasProxy: boolean
   /** TLS with the first hop. */
-  firstTls: ConnectionOptions | null
+  firstTls: TlsOptions | null
   /** The CONNECT request. */
   tunnel: Buffer | null
   /** TLS with the target, inside the tunnel. */
-  tunnelTls: ConnectionOptions | null
+  tunnelTls: TlsOptions | null
   needsHttp2: boolean
 }
 
@@ -106,7 +109,7 @@ export function createDial(to: Destination): Dial {
 }
 
 /** The certificate of a proxy is always checked, and the proxy does not get the client certificate. */
-function proxyTls({ tls, trust }: Destination, proxy: URL): ConnectionOptions | null {
+function proxyTls({ tls, trust }: Destination, proxy: URL): TlsOptions | null {
   if (proxy.protocol !== 'https:') return null
   const { host } = endpointOf(proxy)
   const settings = { servername: host, rejectUnauthorized: true, ca: (tls ?? trust)?.ca }
@@ -114,12 +117,13 @@ function proxyTls({ tls, trust }: Destination, proxy: URL): ConnectionOptions | 
 }
 
 /** @param name the certificate must be for this name or address, even if the connection goes to another one. */
-function tlsOptions(name: string, tls: NonNullable<Destination['tls']>, alpn: readonly string[]): ConnectionOptions {
+function tlsOptions(name: string, tls: NonNullable<Destination['tls']>, alpn: readonly string[]): TlsOptions {
   const checkServerIdentity = (_: string, certificate: PeerCertificate): Error | undefined =>
     loadTls().checkServerIdentity(name, certificate)
   return {
     secureContext: secureContextOf({ tls }),
     rejectUnauthorized: tls.rejectUnauthorized,
+    getPeerCertificate: certificateReaderFor(name),
     // SNI allows only names.
     ...(net.isIP(name) === 0 ? { servername: name } : { checkServerIdentity }),
     ...(alpn.length === 0 ? {} : { ALPNProtocols: [...alpn] }),
@@ -201,10 +205,11 @@ export class Attempt {
     else this.socket.once('secureConnect', () => this.firstHopReady())
   }
 
-  private secure(options: ConnectionOptions): TLSSocket {
+  private secure(options: TlsOptions): TLSSocket {
     const { session } = this.events
     const resumes = session !== undefined && !this.isAtProxy
-    const socket = withoutChain(loadTls().connect(resumes ? { ...options, session: session.ticket } : options))
+    const socket = loadTls().connect(resumes ? { ...options, session: session.ticket } : options)
+    socket.getPeerCertificate = options.getPeerCertificate
     if (!resumes) return socket
     return socket.on('session', (ticket: Buffer) => (session.ticket = ticket))
   }
@@ -258,18 +263,4 @@ export class Attempt {
     if (this.events.session !== undefined) this.events.session.ticket = undefined
     this.events.failed(failure, error)
   }
-}
-
-/**
- * After the TLS library has verified the chain, Node asks the socket for the certificate, to check its names. For that it
- * converts the whole chain to objects, with fingerprints and keys, which is a third of the cost of a handshake. This
- * makes the socket return only the certificate of the server. Both checks still run for every connection.
- */
-function withoutChain(socket: TLSSocket): TLSSocket {
-  socket.getPeerCertificate = serverCertificate as TLSSocket['getPeerCertificate']
-  return socket
-}
-
-function serverCertificate(this: TLSSocket): PeerCertificate {
-  return loadTls().TLSSocket.prototype.getPeerCertificate.call(this, false)
 }

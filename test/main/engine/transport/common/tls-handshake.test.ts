@@ -1,7 +1,8 @@
 import { createServer as createHttpServer } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import { createServer } from 'node:net'
-import { describe, expect, test } from 'vitest'
+import { TLSSocket } from 'node:tls'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { usesBoringSsl } from '../../../../../src/main/system/tls.ts'
 import { requireTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
 import { certificates, type Certificate } from '../../../../support/certificates.ts'
@@ -139,5 +140,27 @@ describe.each(['TLSv1.2', 'TLSv1.3'] as const)('certificates with %s', (maxVersi
       { transport: { cacert: ca, keepAlive: false } },
     )
     expect(outcomes).toEqual([...cases, ...cases].map(([, , outcome]) => expect.stringMatching(outcome)))
+  })
+
+  test('a certificate is converted once, until the server sends another', async () => {
+    const server = closing(createHttpsServer({ ...chain, maxVersion }, (_, response) => response.end()))
+    const url = `https://localhost:${await portOf(server)}/`
+    const convert = vi.spyOn(TLSSocket.prototype, 'getPeerCertificate')
+    onTestFinished(() => convert.mockRestore())
+    const outcomes: unknown[] = []
+    await runScript(
+      { connections: 1, requests: 1 },
+      async (host) => {
+        await host.send(get(url))
+        convert.mockClear()
+        for (const certificate of [chain, chain, wrongHost, wrongHost, good]) {
+          server.setSecureContext({ ...certificate, maxVersion })
+          const { status } = await host.send(get(url))
+          outcomes.push([status === 200, convert.mock.calls.length])
+        }
+      },
+      { transport: { cacert: ca, keepAlive: false } },
+    )
+    expect(outcomes.join(' ')).toBe('true,0 true,0 false,1 false,1 true,2')
   })
 })
