@@ -17,6 +17,7 @@ import { monitors } from './groups/monitors.ts'
 import { overhead } from './groups/overhead.ts'
 import { open } from './groups/open.ts'
 import { pace } from './groups/pace.ts'
+import { places } from './groups/places.ts'
 import { record } from './groups/record.ts'
 import { release } from './groups/release.ts'
 import { scripts } from './groups/scripts.ts'
@@ -41,6 +42,7 @@ const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   k6,
   users,
   small,
+  places,
   threads,
   held,
   answers,

@@ -12,7 +12,7 @@ export function cliOf(checkout: string): string {
 
 /** This checkout, and then the one of `--against`. @param folder for their data */
 export async function buildsOf({ against, electron }: Options, folder: string): Promise<[Build, ...Build[]]> {
-  const node = electron ? electronAsNode() : [process.execPath]
+  const node = electron ? ['env', 'ELECTRON_RUN_AS_NODE=1', electronBinary()] : [process.execPath]
   const build = async (checkout: string, suffix: string, dataFolder: string): Promise<Build> => {
     if (!existsSync(checkout)) throw new Error(`There is no folder ${checkout}.`)
     if (!(await isBuilt(checkout)))
@@ -34,8 +34,8 @@ export async function isBuilt(checkout: string): Promise<boolean> {
   return hasCurrentBuild()
 }
 
-function electronAsNode(): string[] {
+export function electronBinary(): string {
   const electron = installElectron()
-  if (electron === null) throw new Error('--electron needs Electron, which could not be installed.')
-  return ['env', 'ELECTRON_RUN_AS_NODE=1', electron.binary]
+  if (electron === null) throw new Error('Electron could not be installed.')
+  return electron.binary
 }

@@ -1,10 +1,12 @@
 import { LOUD } from './noise.ts'
 import { secondsOf, type GroupName, type Options, type WorkloadName } from './options.ts'
+import { MOST_CONNECTIONS } from './targets/nginx.ts'
 
 export const TITLES: Record<GroupName, string> = {
   k6: 'Compared with k6',
   users: 'Users who log in and pause',
   small: 'Small runs, warm and cold',
+  places: 'From the command, on a worker and in the app',
   threads: 'The threads that a run takes',
   held: '10,000 held connections, compared with k6',
   answers: 'The figures of language models, beside their true values',
@@ -91,10 +93,15 @@ export const NOTES: Partial<Record<GroupName, (options: Options) => string[]>> =
     'reads a list and an item without TLS, with a pause of 6 s after each. The client may use both cores, and its memory is',
     "read every 7 s. Lateness comes from the server's log, in whole ms: a login is due at its place in the ramp, the next",
     'request at once, and each later one 6 s after the response before it.',
+    `More than ${MOST_CONNECTIONS.toLocaleString('en')} users share their connections, which k6 cannot do.`,
   ],
   small: () => [
     "The CPU time of whole runs on one core. A cold run has neither Node's cache of compiled code nor a data folder, as in a",
     'pipeline. The deb and the desktop packages ship such a cache.',
+  ],
+  places: () => [
+    'The scripts of [the comparison with k6](benchmarks.md#compared-with-k6), and a collection. The worker and the command that starts its run share',
+    'one core, and both count from launch to exit. The app counts from the start of the run, with its window, which the CPU draws.',
   ],
   threads: () => [
     'The client may use both cores. `loop`, `check` and `heavy` have the rate at which this build needs 1.3 cores, measured',

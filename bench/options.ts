@@ -4,6 +4,7 @@ export const GROUPS = [
   'k6',
   'users',
   'small',
+  'places',
   'threads',
   'held',
   'answers',
@@ -58,6 +59,10 @@ const CASES = {
 } as const
 export type CaseName<Group extends keyof typeof CASES> = (typeof CASES)[Group][number]
 
+/** The forms in which the groups `k6` and `users` give their work to Stampede. */
+const FORMS = ['task', 'task with code', 'script'] as const
+export type Form = (typeof FORMS)[number]
+
 /** The groups that run k6. */
 export const GROUPS_WITH_K6: readonly GroupName[] = ['k6', 'users', 'small', 'threads', 'held', 'code']
 
@@ -65,6 +70,7 @@ export interface Options {
   /** In the order of {@link GROUPS}. */
   groups: GroupName[]
   workloads: WorkloadName[]
+  forms: Form[]
   /** Null: all cases of the groups. */
   cases: string[] | null
   /** Length of the load in the groups `code`, `small` and `threads`, and after the ramp in `users`. Null: their own. */
@@ -106,7 +112,8 @@ export const HELP = `npm run bench -- [groups] [flags]
   --electron  runs Stampede on Electron's Node; not for ${GROUPS_OF_SOURCES.join(', ')}
   --out F   where the tables go (default: .bench/benchmarks.md)
   --publish all|A,B  measures these pages of docs/internals anew, each with its own groups and flags
-  --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: the first ${USUAL_WORKLOADS.length})
+  --workloads A,B  parts of the groups k6 and places: ${WORKLOADS.join(' ')}  (default: the first ${USUAL_WORKLOADS.length})
+  --forms A,B  what Stampede runs in the groups k6 and users: ${FORMS.join(', ')}  (default: all)
   --users N,M  sizes of the group users (default: 1500,15000)
   --cases A,B  parts of other groups. ${Object.entries(CASES)
     .map(([group, names]) => `${group}: ${names.join(' ')}`)
@@ -132,6 +139,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
       out: { type: 'string' },
       publish: { type: 'string' },
       workloads: { type: 'string' },
+      forms: { type: 'string' },
       users: { type: 'string', default: '1500,15000' },
       cases: { type: 'string' },
       seconds: { type: 'string' },
@@ -161,7 +169,8 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     electron,
     out: values.out ?? null,
     publish: values.publish ?? null,
-    workloads: parseWorkloads(values.workloads),
+    workloads: namesIn('workload', WORKLOADS, values.workloads) ?? [...USUAL_WORKLOADS],
+    forms: namesIn('form', FORMS, values.forms) ?? [...FORMS],
     cases: parseCases(values.cases, groups),
     seconds: countOf('seconds', values.seconds),
     users: values.users.split(',').map((count) => countOf('users', count)!),
@@ -175,11 +184,10 @@ export function countOf(flag: string, text: string | undefined): number | null {
   return Number(text)
 }
 
-function parseWorkloads(list: string | undefined): WorkloadName[] {
-  if (list === undefined) return [...USUAL_WORKLOADS]
-  return list.split(',').map((name) => {
-    const known = WORKLOADS.find((workload) => workload === name)
-    if (known === undefined) throw new Error(`There is no workload "${name}". Known: ${WORKLOADS.join(', ')}.`)
+function namesIn<Name>(what: string, names: readonly Name[], list: string | undefined): Name[] | undefined {
+  return list?.split(',').map((name) => {
+    const known = names.find((one) => one === name)
+    if (known === undefined) throw new Error(`There is no ${what} "${name}". Known: ${names.join(', ')}.`)
     return known
   })
 }

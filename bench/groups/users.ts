@@ -7,6 +7,7 @@ import { latenessOf, percentileOf, type Lateness } from '../lateness.ts'
 import { roundCount, secondsOf } from '../options.ts'
 import { interleave } from '../rounds.ts'
 import type { Row } from '../row.ts'
+import { MOST_CONNECTIONS } from '../targets/nginx.ts'
 
 /** More logins per second fill two cores with any tool, and then measure the machine. */
 const RAMP = { mostPerSecond: 300, leastSeconds: 10 }
@@ -73,8 +74,12 @@ function commandsOf(bench: Bench, crowd: Crowd): Command[] {
     'task with code': written(bench, 'users-code.json', taskWithCode),
     script: scriptFile,
   }
+  const shares = crowd.users > MOST_CONNECTIONS
+  const flags = shares ? ['--connection-scope', 'shared'] : []
   return [
-    ...Object.entries(files).flatMap(([kind, file]) => bench.builds.map((one) => inStampede(bench, one, kind, file))),
-    inK6(bench, scriptFile),
+    ...bench.options.forms.flatMap((form) =>
+      bench.builds.map((one) => inStampede(bench, one, form, files[form], flags)),
+    ),
+    ...(shares ? [] : [inK6(bench, scriptFile)]),
   ]
 }

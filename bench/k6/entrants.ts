@@ -39,7 +39,8 @@ export function ourEntrants(
     if (workload.onLaptop) add('script on one thread', script, '--threads', '1')
     if (!workload.scriptOnly) add('task', task)
   }
-  return { script, entrants }
+  const { forms } = bench.options
+  return { script, entrants: entrants.filter(({ kind }) => forms.includes(kind === 'task' ? 'task' : 'script')) }
 }
 
 /** The contestants of a workload: the script and the task in each build, k6, and for one URL also wrk. */

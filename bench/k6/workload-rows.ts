@@ -42,6 +42,7 @@ export function workloadRows(title: string, entrants: readonly Named[], rounds: 
   return [
     ...all('script').flatMap((script) => ratios(script, 'k6')),
     ...all('script').flatMap((script) => ratios(script, 'script on one thread')),
+    ...all('script').flatMap((script) => ratios(script, 'bare Node')),
     ...all('task').flatMap((task) => ratios(task, 'k6')),
     ...all('task').flatMap((task) => ratios(task, 'wrk')),
     ...all('bare Node').flatMap((bare) => [...ratios(bare, 'k6'), ...ratios(bare, 'wrk')]),

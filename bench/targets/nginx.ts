@@ -20,6 +20,9 @@ export interface Logged {
   token: string | null
 }
 
+/** Containers often allow a process only 20,000 open files. */
+export const MOST_CONNECTIONS = 19_000
+
 const LOG = { file: 'access.log', flushMs: 200 }
 
 /** No two responses are equal: each has a new id in the header `X-Request-Id` and, except for `/catalogue`, in its body. */
@@ -142,10 +145,10 @@ function configuration(
   return `
 user root;
 worker_processes 1;
-worker_rlimit_nofile 20000;
+worker_rlimit_nofile ${MOST_CONNECTIONS + 1000};
 pid nginx.pid;
 error_log error.log crit;
-events { worker_connections 19000; use epoll; multi_accept on; }
+events { worker_connections ${MOST_CONNECTIONS}; use epoll; multi_accept on; }
 http {
   access_log off;
   log_format users '$msec $request_id $http_authorization';

@@ -24,7 +24,14 @@ export function scriptFile(bench: Bench, { path, test }: Work, { scenario, pause
 }
 
 /** Starts a worker, and then the command, which sends nothing itself. So both are processes of the measured program. */
-export function onWorker(bench: Bench, build: Build, kind: string, file: string, redisUrl: string): Command {
+export function onWorker(
+  bench: Bench,
+  build: Build,
+  kind: string,
+  file: string,
+  redisUrl: string,
+  flags: readonly string[] = [],
+): Command {
   // What a worker of an earlier run has left in Redis must not be taken for this one.
   const script = `count=$1; shift; export STAMPEDE_NAMESPACE=bench-$$
     "\${@:1:count}" >/dev/null 2>&1 & worker=$!
@@ -32,6 +39,6 @@ export function onWorker(bench: Bench, build: Build, kind: string, file: string,
     kill $worker; wait $worker; exit $code`
   const cluster = ['--redis', redisUrl, '--allow-scripts']
   const worker = [...build.command, 'worker', ...cluster, '--data-dir', join(build.dataFolder, 'worker')]
-  const command = inStampede(bench, build, kind, file, [...cluster, '--workers', '1', '--no-local-load'])
+  const command = inStampede(bench, build, kind, file, [...flags, ...cluster, '--workers', '1', '--no-local-load'])
   return { ...command, argv: ['bash', '-c', script, 'bash', String(worker.length), ...worker, ...command.argv] }
 }

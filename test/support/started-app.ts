@@ -18,7 +18,7 @@ export interface StartedApp {
  */
 export async function startApp(program: string, args: string[], options: SpawnOptions = {}): Promise<StartedApp> {
   const env = { ...(options.env ?? process.env), ...(await ownDisplay()) }
-  const child = spawn(program, ['--remote-debugging-port=0', ...args], {
+  const child = spawn(program, [...args, '--remote-debugging-port=0'], {
     ...options,
     env,
     stdio: ['ignore', 'ignore', 'pipe'],
