@@ -3,6 +3,7 @@ import { formatExtraction } from '../../../shared/task/expressions/extraction.ts
 import { escaped } from '../../imports/common/extractions.ts'
 import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { encodedPattern, placeOfText } from '../../engine/iteration/extraction/text-place.ts'
+import { tagFinder } from '../../content/html/tag-finder.ts'
 import { htmlValues } from '../../engine/iteration/extraction/html-values.ts'
 import type { Answer } from '../traffic/recorded-request.ts'
 import type { Place } from '../traffic/request-places.ts'
@@ -241,16 +242,21 @@ export function occursIn(body: string, text: string): boolean {
   return body.includes(text) || (hasSigns(text) && placeOfText(body, text) !== null)
 }
 
+const findFields = tagFinder(['input', 'meta'])
+
 /** Finds input and meta tags that hold the value, whatever their name. */
 function tagSources(value: string, { body }: Answer): Source[] {
-  return [...body.matchAll(/<(input|meta)\b[^>]*>/gi)].flatMap(([tag, kind]) => {
-    const name = /\s(?:name|property)=(?:"([^"]*)"|'([^']*)')/i.exec(tag)
-    const held = decodeHTMLAttribute(name?.[1] ?? name?.[2] ?? '')
-    if (held === '' || !decodeHTMLAttribute(tag).includes(value)) return []
-    const element = kind!.toLowerCase() as 'input' | 'meta'
-    const at = htmlValues(body, element, held, MAX_FIELDS).indexOf(value)
-    return at < 0 ? [] : [source(4, { source: element, name: held, which: at + 1 })]
+  const sources: Source[] = []
+  findFields(body, (tag) => {
+    const element = tag.name as 'input' | 'meta'
+    const attributes = tag.attributes()
+    const name = attributes.get('name') || attributes.get('property')
+    if (!name || !attributes.values().some((one) => one === value)) return true
+    const at = htmlValues(body, element, name, MAX_FIELDS).indexOf(value)
+    if (at >= 0) sources.push(source(4, { source: element, name, which: at + 1 }))
+    return true
   })
+  return sources
 }
 
 function occurrencesOf(text: string, body: string): Occurrence[] {
