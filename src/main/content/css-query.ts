@@ -22,7 +22,8 @@ export function cssQuery(selector: string, attribute: string | undefined): Marku
     let found: Element[] | undefined
     const nodes = () => (found ??= selectAll<AnyNode, Element>(matches, item ?? page.tree()))
     const copies = item === undefined ? page.findCopies(selector, matches) : null
-    const inside = valuesOf(copies ?? nodes())
+    const lacksText = attribute === undefined && copies?.some(({ name }) => name === 'form')
+    const inside = valuesOf(copies === null || lacksText ? nodes() : copies)
     const values = inside.length === 0 && item !== undefined && matches(item) ? valuesOf([item]) : inside
     return { values, exists: values.length > 0, nodes }
   }

@@ -1,29 +1,41 @@
-import { RAW_TEXTS, tagFinder, type FoundTag } from './tag-finder.ts'
+import { RAW_TEXTS, tagFinder, type FindTags, type FoundTag } from './tag-finder.ts'
 
 /**
- * Tells which `input` and `meta` elements the tree of a page would have. Each such tag becomes one element,
- * except in a few places where the tree builder drops tags or reads them by other rules.
+ * Tells which *fields* the tree of a page would have: its `input`, `meta` and `form` elements. Each such tag becomes one
+ * element, except in a few places where the tree builder drops tags or reads them by other rules.
  */
 
-export interface FieldTag {
+export interface FieldTag extends Pick<FoundTag, 'name' | 'start' | 'end'> {
   /** As it is written. */
   markup: string
   /** This and the next are also true where the tree builder has closed that element before its end tag. */
   isInTable: boolean
   isInTemplate: boolean
+  /** Of a tag in a table: it is certainly in a cell. */
+  isInCell: boolean
+  /** It is a form in another form, or in a template. */
+  mayBeDropped: boolean
 }
 
+const withEnds = (names: string): string[] => names.split(' ').flatMap((name) => [name, `/${name}`])
 const TEXTS = [...RAW_TEXTS, 'noscript']
-const COUNTED = ['svg', 'select', 'template', 'table'].flatMap((name) => [name, `/${name}`])
-const NAMES = ['input', 'meta', ...TEXTS, ...COUNTED, 'col', 'desc', 'foreignobject', 'math', 'frameset', 'plaintext']
-const findWithScripting = tagFinder(NAMES, TEXTS)
-const findWithoutScripting = tagFinder(NAMES)
+const RARE = ['col', 'desc', 'foreignobject', 'math', 'frameset', 'plaintext']
+const NAMES = ['input', 'meta', ...withEnds('form svg select template table'), ...TEXTS, ...RARE]
+const TABLE_PARTS = withEnds('td th tr tbody thead tfoot caption colgroup')
+const AROUND_CELLS = new Set([...TABLE_PARTS, 'table', '/table', 'col'])
+const FINDERS: FindTags[] = []
 
-/** Returns the tags in the order in which they are written; null if only the tree can tell. */
-export function fieldTagsOf(page: string, scriptingEnabled: boolean): FieldTag[] | null {
+/**
+ * Returns the tags in the order in which they are written; null if only the tree can tell.
+ * @param seesCells without it, `isInCell` is false. It is optional because cells can be most of a page's tags.
+ */
+export function fieldTagsOf(page: string, scriptingEnabled: boolean, seesCells: boolean): FieldTag[] | null {
   if (page.includes('\0')) return null
-  const walk = new Walk(page)
-  const findTags = scriptingEnabled ? findWithScripting : findWithoutScripting
+  const walk = new Walk(page, seesCells)
+  const findTags = (FINDERS[Number(scriptingEnabled) + 2 * Number(seesCells)] ??= tagFinder(
+    seesCells ? [...NAMES, ...TABLE_PARTS] : NAMES,
+    scriptingEnabled ? TEXTS : RAW_TEXTS,
+  ))
   let isSure = true
   findTags(page, (tag) => (isSure = walk.take(tag)))
   return isSure && !walk.isInSvg ? walk.fields : null
@@ -33,14 +45,18 @@ export function fieldTagsOf(page: string, scriptingEnabled: boolean): FieldTag[]
 class Walk {
   readonly fields: FieldTag[] = []
   readonly #page: string
+  readonly #seesCells: boolean
   #svgs = 0
   #svgStart = 0
   #templates = 0
   #tables = 0
   #isInSelect = false
+  #isInCell = false
+  #isInForm = false
 
-  constructor(page: string) {
+  constructor(page: string, seesCells: boolean) {
     this.#page = page
+    this.#seesCells = seesCells
   }
 
   get isInSvg(): boolean {
@@ -57,14 +73,20 @@ class Walk {
   }
 
   #takeInHtml({ name, start, end, selfClosing }: FoundTag): boolean {
+    // Only a cell or a caption can hold another table, so the end of that table leads back into it.
+    if (this.#seesCells && AROUND_CELLS.has(name))
+      this.#isInCell = this.#templates === 0 && (name === 'td' || name === 'th' || name === '/table')
     switch (name) {
       case 'input':
       case 'meta':
-        this.fields.push({
-          markup: this.#page.slice(start, end),
-          isInTable: this.#tables > 0,
-          isInTemplate: this.#templates > 0,
-        })
+        this.#addField(name, start, end, false)
+        break
+      case 'form':
+        this.#addField(name, start, end, this.#isInForm || this.#templates > 0)
+        this.#isInForm = true
+        break
+      case '/form':
+        if (this.#templates === 0) this.#isInForm = false
         break
       case 'svg':
         if (!selfClosing) this.#svgs = 1
@@ -95,6 +117,19 @@ class Walk {
         return false
     }
     return true
+  }
+
+  #addField(name: string, start: number, end: number, mayBeDropped: boolean): void {
+    this.fields.push({
+      name,
+      start,
+      end,
+      markup: this.#page.slice(start, end),
+      isInTable: this.#tables > 0,
+      isInTemplate: this.#templates > 0,
+      isInCell: this.#isInCell,
+      mayBeDropped,
+    })
   }
 
   /** Accepts only what SVG and HTML divide into the same tags, because a stray tag can end the SVG at any place. */

@@ -129,8 +129,13 @@ export const fieldPieces = fc
       '<select> </select> </select> <option> <optgroup> <table> <td> </table> <title> </title> <template> </template> <svg>',
       '<table> </table> </table> <tr> <td> </td> <caption> <colgroup> <b> </b> <a> <div> <form> </form> <input\ttype=hidden>',
       '<template> </template> </template> <table> </table> <tr> <td> <col> <title> </title> <svg></svg> <select></select>',
+      '<table><td> <table><td> </table> <td> <th> </td> </th> <tr> </tr> </tbody> <tfoot> <caption> </caption> <col> <b> </b> <p>',
+      '<table><td> </table> <td> </td> <tr> <template> </template> <svg> </svg> <select> </select> <colgroup> <div> <a>',
+      '<form> <form> </form> </form> <div> </div> <table> <td> </table> <template> </template> <select> </select> <svg> </svg>',
+      `<input\tname=k> <form\tNAME='k'> </form> <input\tname="&#107;"> <input\tname=K> <input\tname=kk> <b\tname=k> <table>`,
+      `<input\tname=k> <a <input\t <body / name name= = k k &#107 &#x6b; " ' a="" > > > \n \r <!-- -->`,
       '<head> </head> <body> </body> </html> <frameset> <noscript> </noscript> <template> </template> <plaintext> \0',
       `<a <a\r <input\r </a = =" =' " ' / > > b <!-- --> <? </ <script\r> </script\r> <!--<script>`,
     ].map((choice) => several(oneOf([...choice.split(' '), '<input>', '<input>', '<meta>', 'x']), 14)),
   )
-  .map((page) => page.replace(/<(?:input|meta)/g, (start, at: number) => `${start} id=${at} `))
+  .map((page) => page.replace(/<(?:input|meta|form)/g, (start, at: number) => `${start} id=${at} `))

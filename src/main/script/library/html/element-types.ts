@@ -8,8 +8,8 @@ import { valueOrHtml } from './form-values.ts'
 type Method = (node: AnyNode, page: Page) => unknown
 type Methods = Record<string, Method>
 
-export function elementOf(node: AnyNode, page: Page): HtmlElement {
-  return new (classOf(nameOf(node)))(node, page)
+export function elementOf(node: AnyNode, page: Page, original?: () => AnyNode): HtmlElement {
+  return new (classOf(nameOf(node)))(node, page, original)
 }
 
 /**
@@ -385,6 +385,9 @@ function positive(node: AnyNode, attribute: string): number | undefined {
   return value >= 0 ? value : undefined
 }
 
+/** The usual questions to a field. They read only its attributes, so they need no tree of the page. */
+const OWN_METHODS = new Set(['name', 'value', 'type', 'checked', 'disabled', 'content', 'action', 'method'])
+
 const CLASSES = new Map<string, typeof HtmlElement>()
 
 function classOf(tag: string): typeof HtmlElement {
@@ -396,7 +399,8 @@ function classOf(tag: string): typeof HtmlElement {
     for (const [name, method] of Object.entries(methods)) {
       Object.defineProperty(known.prototype, name, {
         value(this: HtmlElement) {
-          return method(HtmlElement.nodeOf(this), HtmlElement.pageOf(this))
+          const node = OWN_METHODS.has(name) ? HtmlElement.nodeOrCopyOf(this) : HtmlElement.nodeOf(this)
+          return method(node, HtmlElement.pageOf(this))
         },
       })
     }

@@ -31,17 +31,29 @@ const NAMESPACES: Record<string, string> = {
 
 /** A node of a page, with the methods of the DOM. In k6, values such as `textContent` are methods, too. */
 export class HtmlElement {
-  readonly #node: AnyNode
+  /** For questions about the name and the attributes. */
+  readonly #nodeOrCopy: AnyNode
   readonly #page: Page
+  readonly #original: (() => AnyNode) | undefined
 
-  constructor(node: AnyNode, page: Page) {
-    this.#node = node
+  /** @param original returns the node in the tree of the page, if the given one may be a copy. */
+  constructor(nodeOrCopy: AnyNode, page: Page, original?: () => AnyNode) {
+    this.#nodeOrCopy = nodeOrCopy
     this.#page = page
+    this.#original = original
+  }
+
+  get #node(): AnyNode {
+    return this.#original?.() ?? this.#nodeOrCopy
   }
 
   /** Returns the parser's node behind an element. It is static to hide it from scripts. */
   static nodeOf(element: HtmlElement): AnyNode {
     return element.#node
+  }
+
+  static nodeOrCopyOf(element: HtmlElement): AnyNode {
+    return element.#nodeOrCopy
   }
 
   static pageOf(element: HtmlElement): Page {
@@ -53,7 +65,7 @@ export class HtmlElement {
   }
 
   nodeName(): string {
-    return nameOf(this.#node)
+    return nameOf(this.#nodeOrCopy)
   }
 
   /** 1 for elements, 3 for texts, 8 for comments, 9 for the page. */
@@ -74,11 +86,11 @@ export class HtmlElement {
   }
 
   id(): string {
-    return attributeOf(this.#node, 'id') ?? ''
+    return attributeOf(this.#nodeOrCopy, 'id') ?? ''
   }
 
   className(): string | undefined {
-    return attributeOf(this.#node, 'class')
+    return attributeOf(this.#nodeOrCopy, 'class')
   }
 
   classList(): string[] {
@@ -86,11 +98,11 @@ export class HtmlElement {
   }
 
   lang(): string | undefined {
-    return attributeOf(this.#node, 'lang')
+    return attributeOf(this.#nodeOrCopy, 'lang')
   }
 
   getAttribute(name: string): string | undefined {
-    return attributeOf(this.#node, name)
+    return attributeOf(this.#nodeOrCopy, name)
   }
 
   getAttributeNode(name: string): object | undefined {
@@ -98,7 +110,7 @@ export class HtmlElement {
   }
 
   hasAttribute(name: string): boolean {
-    return attributeOf(this.#node, name) !== undefined
+    return attributeOf(this.#nodeOrCopy, name) !== undefined
   }
 
   hasAttributes(): boolean {
@@ -106,7 +118,7 @@ export class HtmlElement {
   }
 
   attributes(): Record<string, { name: string; value: string; owner_element: HtmlElement }> {
-    const values = this.#node instanceof Element ? Object.entries(this.#node.attribs) : []
+    const values = this.#nodeOrCopy instanceof Element ? Object.entries(this.#nodeOrCopy.attribs) : []
     return Object.fromEntries(values.map(([name, value]) => [name, { name, value, owner_element: this }]))
   }
 

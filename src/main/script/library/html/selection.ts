@@ -11,6 +11,7 @@ import {
   find,
   isInside,
   matcher,
+  nameOf,
   nodeText,
   rootOf,
   unique,
@@ -28,7 +29,7 @@ type Callback = (index: number, one: Selection) => unknown
 interface DeferredNodes {
   /** Returns the nodes, for which it builds the tree. */
   build(): readonly AnyNode[]
-  /** Copies of the nodes, which have another place than in the page. */
+  /** Copies of the nodes, which have only their attributes. */
   copies?: readonly AnyNode[]
   /** Set if the selection is the whole page. */
   page?: LazyPage
@@ -189,7 +190,8 @@ export class Selection {
   }
 
   serializeArray(): FormValue[] {
-    return formValues(this.#nodesOrCopies)
+    const hasForm = this.#nodesOrCopies.some((node) => nameOf(node) === 'form')
+    return formValues(hasForm ? this.#nodes : this.#nodesOrCopies)
   }
 
   serializeObject(): Record<string, string | string[] | undefined> {
@@ -202,7 +204,7 @@ export class Selection {
 
   each(callback: (index: number, element: HtmlElement) => unknown): this | Promise<this> {
     requireFunction(callback, 'each')
-    const done = inTurn(this.#nodes, (node, i) => callback(i, this.#elementOf(node)))
+    const done = inTurn(this.#nodesOrCopies, (_, i) => callback(i, this.#elementAt(i)))
     return done instanceof Promise ? done.then(() => this) : this
   }
 
@@ -225,9 +227,8 @@ export class Selection {
 
   /** Returns one element, or all. */
   get(position?: number): HtmlElement | HtmlElement[] | undefined {
-    if (position === undefined) return this.#nodes.map((node) => this.#elementOf(node))
-    const node = this.#nodes.at(position)
-    return node === undefined ? undefined : this.#elementOf(node)
+    if (position === undefined) return this.#nodesOrCopies.map((_, i) => this.#elementAt(i))
+    return this.#nodesOrCopies.at(position) === undefined ? undefined : this.#elementAt(position)
   }
 
   toArray(): Selection[] {
@@ -257,7 +258,7 @@ export class Selection {
     return this.#source
   }
 
-  /** For questions that do not depend on the place of a node in its page. */
+  /** For questions that depend neither on the place of a node nor on its content. */
   get #nodesOrCopies(): readonly AnyNode[] {
     return ('build' in this.#source ? this.#source.copies : undefined) ?? this.#nodes
   }
@@ -301,9 +302,9 @@ export class Selection {
     return done instanceof Promise ? done.then(() => this.#with(kept)) : this.#with(kept)
   }
 
-  #elementOf(node: AnyNode): HtmlElement {
+  #elementAt(position: number): HtmlElement {
     const page: Page = { url: this.url, element: (one) => elementOf(one, page), select: (one) => this.#with([one]) }
-    return page.element(node)
+    return elementOf(this.#nodesOrCopies.at(position)!, page, () => this.#nodes.at(position)!)
   }
 }
 
