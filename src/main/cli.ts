@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import './system/require-node.ts'
 import * as nodeModule from 'node:module'
+import { growYoungGeneration } from './system/young-generation.ts'
 
 /**
  * Entry point of the command line. It uses only Node's APIs, never Electron's. The packaged app runs it with
@@ -26,6 +27,7 @@ if (launcherPipe !== undefined) {
   const { receiveLauncherSignals } = await import('./cli/launcher-signals.ts')
   receiveLauncherSignals(launcherPipe)
 }
+if (process.argv[2] === 'run') growYoungGeneration()
 // This hidden command is handled first, because the demo target needs none of the other code.
 if (process.argv[2] === 'demo-target')
   await (await import('./demo/server.ts')).serveDemoTarget(Number(process.argv[3] ?? 0))

@@ -1,0 +1,18 @@
+/** V8 starts with 1 MB for new objects, and doubles that whenever as much has survived its collections. */
+const GROWTH = 8
+/** Together a little over 2 MB, so that two collections find them alive. A longer array would get a page of its own. */
+const BALLAST = { arrays: 24, length: 12_000 }
+
+/**
+ * Lets this thread's young generation grow at once to the size that it would reach in steps. Nearly all objects of the start
+ * survive, so each step copies them, and after six V8 also begins a full collection. That is a tenth of a short run.
+ *
+ * Only a flag of the command line sets the size itself. So the factor is raised, and empty arrays, which are quick to copy,
+ * cause the growth now. The flag cannot stay, because V8 refuses cached code while it is set.
+ */
+export function growYoungGeneration(): void {
+  const { setFlagsFromString } = process.getBuiltinModule('node:v8')
+  setFlagsFromString(`--semi-space-growth-factor=${GROWTH}`)
+  Array.from({ length: BALLAST.arrays }, () => new Array<never>(BALLAST.length))
+  setFlagsFromString('--semi-space-growth-factor=2')
+}
