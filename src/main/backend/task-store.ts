@@ -124,8 +124,10 @@ export interface LocalTaskStore extends TaskStore {
   bytesOfRuns(): Promise<number>
   /** A number that changes whenever another process has written to the store. */
   changesOfOthers(): Promise<number>
-  /** The active runs of other processes, each with its last saved state. */
+  /** The active runs of other processes, each with its last saved state. Their stores then count as followed. */
   runsOfOthers(): Promise<{ run: Run; state: string | null }[]>
+  /** Whether another process shows the runs of this one. */
+  isFollowed(): boolean
 }
 
 /** The store that all machines of a cluster share. */

@@ -45,6 +45,7 @@ export interface NodeOptions {
   threads?: number
   /** Also judge runs in which the load generator was saturated. */
   allowSaturated?: boolean
+  isWatched?: MasterDeps['isWatched']
   /** Whether load is taken from other nodes for a node that joins during a run. Default: `never`. */
   rebalance?: Rebalance
   /**
@@ -180,6 +181,7 @@ class MasterRole {
       identity: { version, name: nodeName },
       drivers = {},
       allowSaturated = false,
+      isWatched,
       rebalance = 'never',
       watchMonitors,
       limits = NO_LIMITS,
@@ -202,6 +204,7 @@ class MasterRole {
         strategy,
         version,
         allowSaturated,
+        isWatched,
         rebalance,
         watchMonitors,
         limits,

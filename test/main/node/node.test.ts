@@ -38,6 +38,48 @@ test('a machine without a cluster does not poll between samples, and still ends 
   expect(world.view(runId).run.endedAt).not.toBeNull()
 })
 
+describe('a run of which not each second is watched', () => {
+  /** Sends a sample each second. Returns how many seconds the store has after each, which is what a crash would leave. */
+  async function storedSeconds(engine: ScriptedEngine, runId: string, seconds: number): Promise<number[]> {
+    const stored: number[] = []
+    for (let second = 0; second < seconds; second++) {
+      engine.last.measure(100)
+      await world.pass(1000)
+      stored.push((await world.store.points(runId)).length)
+    }
+    return stored
+  }
+
+  async function started(isWatched: (atMs: number) => boolean, changes: Parameters<World['start']>[0] = {}) {
+    const engine = world.node('a', { timings: ALONE, isWatched })
+    const ids = await world.start({ load: { rate: 100, duration: '11s' }, ...changes })
+    await world.pass(2000)
+    return { engine, ...ids }
+  }
+
+  test('loses at most 3 s in a crash, and none at its end', async () => {
+    const { engine, runId } = await started(() => false)
+    expect(await storedSeconds(engine, runId, 10)).toEqual([0, 0, 0, 4, 4, 4, 4, 8, 8, 8])
+    engine.last.measure(100, { last: true })
+    await world.ended(runId)
+    expect(await world.store.points(runId)).toHaveLength(11)
+    expect(world.view(runId).totals.completed).toBe(1100)
+  })
+
+  test('saves a watched second at once, with those before it', async () => {
+    const { engine, runId } = await started((atMs) => atMs === 2000 || atMs >= 5000)
+    expect(await storedSeconds(engine, runId, 7)).toEqual([0, 2, 2, 2, 5, 6, 7])
+    expect(world.view(runId).totals.completed).toBe(700)
+  })
+
+  test('is stopped by a threshold in the second in which that fails', async () => {
+    const { engine } = await started(() => false, { thresholds: ['errors<10%'], abortOnFail: true })
+    engine.last.measure(100, { tally: { ...tallyOf(100), failed: 50 } })
+    await world.pass(1000)
+    expect(engine.last.stops).toHaveLength(1)
+  })
+})
+
 describe('a single node', () => {
   let engine: ScriptedEngine
   beforeEach(() => {

@@ -10,7 +10,7 @@ import { createEngine } from '../../engine/engine.ts'
 import type { EngineEntries, ThreadSupply } from '../../engine/threads/thread-supply.ts'
 import { countWindowAsOwn } from '../../engine/threads/vitals.ts'
 import { newBoot } from '../../node/common/process.ts'
-import type { NodeLimits, NodeNotice } from '../../node/common/driver.ts'
+import type { MasterDeps, NodeLimits, NodeNotice } from '../../node/common/driver.ts'
 import { startNode, type RunningNode } from '../../node/node.ts'
 import { createVitals, firstVitals } from '../../system/vitals.ts'
 import { VERSION } from '../../../shared/version.ts'
@@ -39,6 +39,8 @@ export interface OwnNodeOptions {
   /** False if only the other nodes of the cluster generate load. */
   carriesLoad?: boolean
   requestLog?: NodeLog | undefined
+  /** Whether this process shows the second of its run that ends at `atMs`. By default it shows all. */
+  showsSecond?: (atMs: number) => boolean
   /** CPU time that the processes of the desktop app's window have used so far, ms. */
   windowCpuMs?: () => number
 }
@@ -110,7 +112,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
     // A command can get the id of an app that was drained.
     keptOrders: options.stays === true ? nodeId.orders?.({ name, priority }) : undefined,
     // On a single machine, permission for the target is checked before the run is started.
-    ...(backend.mode === 'local' ? { timings: ALONE } : { admit }),
+    ...(backend.mode === 'local' ? { timings: ALONE, isWatched: watchOf(options, backend) } : { admit }),
     watchMonitors: monitorWatcher(options.entries.monitor, async (runId) =>
       backend.mode === 'local' ? ['*'] : allowedHosts(runId),
     ),
@@ -123,6 +125,10 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
     nodeId.release()
   }
   return { id: nodeId.id, close, suspend: () => node.suspend(), resume: () => node.resume() }
+}
+
+function watchOf({ showsSecond }: OwnNodeOptions, { local }: Backend): MasterDeps['isWatched'] {
+  return showsSecond && ((atMs) => showsSecond(atMs) || local.isFollowed())
 }
 
 /** Only node lists and clusters follow these figures. The engine measures those of a result. */

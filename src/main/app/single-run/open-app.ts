@@ -28,7 +28,7 @@ export interface Entries {
 }
 
 /** Options for programs that use Stampede as a library. CLI commands use the defaults. */
-interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog' | 'callsSummary'> {
+interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog' | 'callsSummary' | 'showsSecond'> {
   /** Environment variables that configure the cluster. Default: `process.env`. */
   env?: NodeJS.ProcessEnv
   /** Ends the wait for workers. */

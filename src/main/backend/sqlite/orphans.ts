@@ -8,7 +8,7 @@ import { isLive } from '../../../shared/task/running/transition.ts'
 import type { Owner } from '../owner.ts'
 import type { TaskStore } from '../task-store.ts'
 import type { SqliteDatabase } from './database.ts'
-import { jsonOfColumn, runOf, unlessDamaged, type Row } from './rows.ts'
+import { ownerOf, runOf, unlessDamaged, type Row } from './rows.ts'
 import { SqliteRunStates } from './run-states.ts'
 import { UnstoredRuns } from './unstored-runs.ts'
 
@@ -22,7 +22,7 @@ export async function closeOrphans(
   isAlive: (owner: Owner) => boolean,
 ): Promise<string[]> {
   const left = (row: Row): boolean => {
-    const owner = row['owner'] === null ? null : unlessDamaged(() => jsonOfColumn(row, 'owner') as Owner)
+    const owner = ownerOf(row)
     return owner === null || !isAlive(owner)
   }
   // Rows are read again after the check, because their process may have finished them just before it ended.

@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { mkdirSync, readdirSync, rmSync, statSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { isAlive, type Owner } from '../owner.ts'
@@ -11,12 +11,16 @@ const MIN_AGE_MS = 60_000
  * Shows whether the process that owns a run is alive. Process ids are not enough when containers share a data folder,
  * because each container has its own ids. So each owner locks an empty file, and the system unlocks it when the process
  * ends. SQLite does the locking, because Node has no function for it.
+ *
+ * A process that shows the runs of another one changes the time of its file. A row in the store would wake all others.
  */
 export class OwnerLocks {
   readonly #folder: string
   /** The owner whose file is to be locked; null: none. */
   readonly #own: Owner | null
   #lock: DatabaseSync | null = null
+  /** The time of the own file when it was locked. */
+  #lockedAt: number | null = null
 
   constructor(storePath: string, own: Owner | null) {
     this.#folder = `${storePath}-locks`
@@ -30,6 +34,7 @@ export class OwnerLocks {
       mkdirSync(this.#folder, { recursive: true })
       this.#lock = new DatabaseSync(this.#fileOf(this.#own))
       this.#lock.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE')
+      this.#lockedAt = timeOf(this.#fileOf(this.#own))
     } catch {
       // Without the file, other processes check the process id.
       this.release()
@@ -52,6 +57,19 @@ export class OwnerLocks {
     return isLocked(this.#fileOf(owner)) ?? isAlive(owner, now)
   }
 
+  follow(owner: Owner | null): void {
+    try {
+      if (owner !== null) utimesSync(this.#fileOf(owner), new Date(), new Date())
+    } catch {
+      // An owner without a file counts as followed.
+    }
+  }
+
+  /** True from the first time that another process has followed this one, and if none could say so. */
+  isFollowed(): boolean {
+    return this.#own !== null && (this.#lockedAt === null || timeOf(this.#fileOf(this.#own)) !== this.#lockedAt)
+  }
+
   /** Removes the files of processes that were killed. */
   removeStale(now: number): void {
     try {
@@ -66,6 +84,14 @@ export class OwnerLocks {
 
   #fileOf({ pid, at }: Owner): string {
     return join(this.#folder, `${pid}-${at}`)
+  }
+}
+
+function timeOf(file: string): number | null {
+  try {
+    return statSync(file).mtimeMs
+  } catch {
+    return null
   }
 }
 

@@ -6,6 +6,7 @@ import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { upgradeRun, type StoredRun } from '../../../shared/upgrade/run.ts'
 import { storedTask, upgradeSavedTask, type StoredTask } from '../../../shared/upgrade/task.ts'
 import { hashOf } from '../large-texts.ts'
+import type { Owner } from '../owner.ts'
 import { DamagedRecord } from './errors.ts'
 
 /** A row. The tables are STRICT, so columns have the declared types. */
@@ -122,4 +123,9 @@ export function columnsOf(task: Task): Record<string, SQLInputValue> {
 function executedOf({ spec, savedSpec, environment, preparation, wantedLoads, messages }: Task): string | null {
   if ((savedSpec ?? preparation ?? wantedLoads ?? messages) === undefined) return null
   return JSON.stringify({ spec: savedSpec && storedTask(spec), environment, preparation, wantedLoads, messages })
+}
+
+/** The process that executes a run or a task. Null if there is none, or if the column is damaged. */
+export function ownerOf(row: Row): Owner | null {
+  return row['owner'] === null ? null : unlessDamaged(() => jsonOfColumn(row, 'owner') as Owner)
 }

@@ -33,6 +33,7 @@ import {
   jsonOfColumn,
   OUTLINE_OF_RUN,
   outlineOf,
+  ownerOf,
   runOf,
   taskOf,
   textOf,
@@ -312,11 +313,18 @@ class SqliteTaskStore implements LocalTaskStore {
     return this.#database
       .first(
         Infinity,
-        'SELECT id, run, run_sum FROM checked_runs WHERE ended_at IS NULL AND owner IS NOT ?',
-        (row) => this.#damaged.skipping(row['id'] as string, () => runOf(row)),
+        'SELECT id, run, run_sum, owner FROM checked_runs WHERE ended_at IS NULL AND owner IS NOT ?',
+        (row) => {
+          this.#locks.follow(ownerOf(row))
+          return this.#damaged.skipping(row['id'] as string, () => runOf(row))
+        },
         this.#owner,
       )
       .map((run) => ({ run, state: this.#states.read(run.id) }))
+  }
+
+  isFollowed(): boolean {
+    return this.#locks.isFollowed()
   }
 
   /** The size of the database without free pages, tasks and large parts. */

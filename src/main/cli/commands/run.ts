@@ -11,6 +11,7 @@ import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { isScript as namesScript } from '../../task-files/sources/task-source.ts'
 import { EXIT, exitCodeOf, exitCodeOfSignal } from '../output/exit-codes.ts'
 import { openOutputs, withAllOutputs, type Outputs } from '../output/outputs.ts'
+import { progressShows } from '../output/progress-form.ts'
 import { painter } from '../output/terminal.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { withApp, type Entries } from '../../app/single-run/open-app.ts'
@@ -52,6 +53,7 @@ export async function execute(
   const [isScript, isStored] = [target !== undefined && namesScript(target), id !== undefined]
   const flags = withAllOutputs(given, isScript)
   const outputs = openOutputs(flags)
+  const showsSecond = (atMs: number): boolean => outputs.isLive || (flags.quiet !== true && progressShows(atMs))
   try {
     return await withLogs(flags, (requestLog) =>
       withApp(
@@ -60,7 +62,7 @@ export async function execute(
         async () => announced(await prepare(flags), flags),
         async (app, prepared) =>
           follow(app, { id: id ?? (await app.store(prepared, target)), prepared, isStored }, flags, outputs),
-        { isStored, requestLog, callsSummary: true },
+        { isStored, requestLog, callsSummary: true, showsSecond },
       ),
     )
   } finally {

@@ -60,8 +60,9 @@ function textOutput(format: TextFormat): OpenOutput {
 }
 
 function printedOutput(format: TextFormat): Output {
+  const line = format.point
   return {
-    point: (point) => format.point && process.stdout.write(format.point(point)),
+    ...(line && { point: (point) => process.stdout.write(line(point)) }),
     async end(source, language) {
       await printPieces(await format.end(source, language))
       return true
@@ -71,8 +72,9 @@ function printedOutput(format: TextFormat): Output {
 
 function fileOutput(path: string, format: TextFormat): Output {
   const file = new ResultFile(path)
+  const line = format.point
   return {
-    point: (point) => format.point && file.write(format.point(point)),
+    ...(line && { point: (point) => file.write(line(point)) }),
     async end(source, language) {
       try {
         await file.end(await format.end(source, language))

@@ -15,6 +15,8 @@ import { withK6Outputs } from '../input/k6-outputs.ts'
 export interface Outputs {
   /** Whether an output holds the stored run, besides its results. */
   needsRun: boolean
+  /** Whether an output passes on each second while the run lasts. */
+  isLive: boolean
   /** Receives each new state of the run. */
   view(view: RunView): void
   point(point: Point): void
@@ -57,6 +59,7 @@ export function openOutputs(flags: RunFlags): Outputs {
   const all = printed === null ? others : [printed, ...others]
   return {
     needsRun: wanted.some(({ name }) => name === 'stampede'),
+    isLive: all.some((output) => output.view !== undefined || output.point !== undefined),
     view: (view) => all.forEach((output) => output.view?.(view)),
     point: (point) => all.forEach((output) => output.point?.(point)),
     async summary(source, language, color, own = null) {

@@ -274,6 +274,11 @@ export interface MasterDeps {
   version: string
   /** Also judge runs in which the load generator was saturated. */
   allowSaturated: boolean
+  /**
+   * Whether anything shows the second of a run that ends at `atMs`. Other seconds are saved a few at a time. Missing in a
+   * cluster, where the next master needs each of them.
+   */
+  isWatched?: ((atMs: number) => boolean) | undefined
   /** How much load a node gets when it joins during a run. */
   rebalance: Rebalance
   limits: Pick<NodeLimits, 'stopAtErrors'>

@@ -120,7 +120,7 @@ export class ResultProcessor {
     const isOver = !isBehind && manager.run.isOver(now)
     const seconds = manager.closeSeconds(this.#deps.now(), isOver, isBehind ? this.#scenariosReadMs(manager) : 0)
     if (seconds > 0 && manager.mustStop()) await this.#stop(manager.run.state.run)
-    if ((seconds > 0 || manager.mustSave) && !(await manager.save(this.#cursor))) return this.#deps.term.fenced()
+    if (manager.mustSave(isOver) && !(await manager.save(this.#cursor))) return this.#deps.term.fenced()
     if (isOver && !manager.hasMoreToClose) await this.#end(manager)
   }
 

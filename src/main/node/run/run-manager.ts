@@ -46,7 +46,10 @@ import { wantedChange } from '../../../shared/task/scenarios/scenario-parts.ts'
  */
 const RECEIVED_WITHIN_MS = 30_000
 
-/** The state that the master saves each second. */
+/** So many seconds that nothing shows may wait for the next save. They are lost if the process is killed. */
+const MOST_UNSAVED_SECONDS = 3
+
+/** The state that the master saves. */
 interface SavedRun extends RunState, SavedResults {
   active: ActiveRunState
   /** Cluster clock, ms. */
@@ -74,6 +77,8 @@ export class RunManager implements ScenarioRun {
   readonly #commits: RunCommits
   news = 0
   #mustSave = true
+  /** Seconds that were closed since the last save. */
+  #unsavedSeconds = 0
   /** For a scenario: its view since the last save, if the parent run has asked for it. */
   #savedView: RunView | null = null
   #final: { view: RunView; summary: Summary } | null = null
@@ -264,6 +269,7 @@ export class RunManager implements ScenarioRun {
   closeSeconds(now: number, isOver: boolean, othersMs = 0): number {
     const { seconds, points } = this.#results.closeSeconds(now, isOver, othersMs)
     if (this.scenario === '') this.#commits.add(points)
+    this.#unsavedSeconds += seconds
     return seconds
   }
 
@@ -370,9 +376,18 @@ export class RunManager implements ScenarioRun {
 
   // ── Saving ──
 
-  /** Whether something has changed since the last save. */
-  get mustSave(): boolean {
-    return this.#mustSave
+  /** Whether something has changed since the last save, and cannot wait for the next one. */
+  mustSave(isOver: boolean): boolean {
+    return this.#mustSave || (this.#unsavedSeconds > 0 && (isOver || !this.#maySaveLater))
+  }
+
+  /** The view and the state of a second are most of a small run's work. A parent run needs each one of its scenarios. */
+  get #maySaveLater(): boolean {
+    const { isWatched } = this.#deps
+    if (isWatched === undefined || this.scenario !== '' || this.run.state.phase !== 'run') return false
+    if (this.#unsavedSeconds > MOST_UNSAVED_SECONDS) return false
+    for (let i = 0; i < this.#unsavedSeconds; i++) if (isWatched(this.aggregate.atMs - 1000 * i)) return false
+    return true
   }
 
   /**
@@ -383,6 +398,7 @@ export class RunManager implements ScenarioRun {
     const events = [...this.run.takeEvents(), ...this.#results.takeEvents()].sort((a, b) => a.atMs - b.atMs)
     const isNews = this.#mustSave || this.#final !== null
     this.#mustSave = false
+    this.#unsavedSeconds = 0
     const compose = (): RunSnapshot => ({
       state: this.#saved(),
       view: this.scenario === '' ? this.#view() : placeholderView(this.run.state.run),

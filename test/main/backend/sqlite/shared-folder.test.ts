@@ -55,6 +55,17 @@ test('the run of another container stays open until its process is killed', asyn
   expect(readdirSync(`${path}-locks`)).toEqual([])
 })
 
+test('a store learns that another process shows its runs, but not that one has only opened the folder', async () => {
+  const command = openSqliteTaskStore(path)
+  await command.openRun(openRunOf('run', 'task'))
+  const app = openSqliteTaskStore(path, { now: () => Date.now() + 1000 })
+  await app.closeOrphans()
+  expect(command.isFollowed()).toBe(false)
+  await expect.poll(() => app.runsOfOthers().then(() => command.isFollowed())).toBe(true)
+  expect(await app.closeOrphans()).toEqual([])
+  await Promise.all([command.close(), app.close()])
+})
+
 test('short commands do not show the run of a killed process as running', async () => {
   const killed = openSqliteTaskStore(path, { owner: { pid: UNKNOWN_PID, ticks: 1, at: Date.now() } })
   await killed.openRun(openRunOf('run', 'task'))
