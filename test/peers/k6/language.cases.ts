@@ -7,13 +7,14 @@ import { MODULES } from '../../main/script/like-k6/modules.ts'
 import { ENTRY, filesOf, type ScriptCase } from '../../main/script/like-k6/script-case.ts'
 import { VALUES } from '../../main/script/like-k6/values.ts'
 import { runIn, STAMPEDE, writeFiles, type Case, type Cases } from '../programs.ts'
-import { installK6 } from './tools.ts'
+import { k6Run, requireK6 } from './tools.ts'
 
 /** @param refusal what both tools must print instead of running the script. */
 function inBothTools(one: ScriptCase, refusal?: RegExp): Case {
   return async (folder) => {
+    if (one.since !== undefined) requireK6(one.since)
     writeFiles(folder, filesOf(one))
-    for (const tool of [[installK6(), 'run', '--no-usage-report', '--address', ''], STAMPEDE]) {
+    for (const tool of [k6Run(), STAMPEDE]) {
       let said = ''
       const seen = await seenDuring(async (servers) => {
         const variables = { ...servers, K6_AUTO_EXTENSION_RESOLUTION: 'false' }

@@ -71,6 +71,11 @@ const LOADS: Record<string, [scenarios: object, iteration?: string, options?: ob
   ],
 }
 
+/** The scenarios that k6 runs instead, because k6 2 has removed the executor. */
+const IN_K6: Record<string, object> = {
+  'externally-controlled': { a: { ...AT_ONCE, executor: 'constant-vus', vus: 2, duration: '2500ms' } },
+}
+
 const scriptOf = (options: object, iteration: string) => `
 import { sleep } from 'k6'
 import exec from 'k6/execution'
@@ -95,8 +100,9 @@ export const cases: Cases = {}
 for (const [name, [scenarios, iteration = 'visit()', options]] of Object.entries(LOADS)) {
   cases[name] = async (folder) => {
     const thresholds = { dropped_iterations: ['count<1'] }
-    writeFiles(folder, { 'script.js': scriptOf({ scenarios, thresholds, ...options }, iteration) })
-    const { ours, theirs } = await runInBoth(folder, 'script.js')
+    const script = (own = scenarios): string => scriptOf({ scenarios: own, thresholds, ...options }, iteration)
+    writeFiles(folder, { 'script.js': script(), 'k6.js': script(IN_K6[name]) })
+    const { ours, theirs } = await runInBoth(folder, 'script.js', 'k6.js')
     const load = assertSameLoad(ours.requests, theirs.requests, {
       userOf: ({ headers }) => headers.user,
       // k6 gives the first turn at a rate to any of its users.

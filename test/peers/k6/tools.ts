@@ -2,23 +2,35 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
-import { root, say, which } from '../../../scripts/process.mjs'
-import { runIn, STAMPEDE } from '../programs.ts'
+import { join, resolve } from 'node:path'
+import { findK6, installK6 } from '../../../bench/peers/programs.ts'
+import { say } from '../../../scripts/process.mjs'
+import { runIn, Skipped, STAMPEDE } from '../programs.ts'
 import { record } from '../recording-server.ts'
 import { describeRequest } from '../same-load.ts'
 
-const cache = join(root, 'node_modules', '.cache', 'k6')
+let found: { program: string; version: string } | undefined
 
-/** The k6 in PATH, or else the one of conda-forge. */
-export function installK6(): string {
-  const own = join(cache, 'program', 'bin', 'k6')
-  const found = which('k6') ?? (existsSync(own) ? own : null)
-  if (found !== null) return found
-  if (which('micromamba') === null) throw new Error('These tests need k6, or micromamba to install it.')
-  say('Installing k6 …')
-  execFileSync('micromamba', ['create', '-y', '-q', '-p', join(cache, 'program'), '-c', 'conda-forge', 'k6'])
-  return own
+/** Finds k6 as the benchmarks do, or installs it. The first call prints its version. */
+function k6(): { program: string; version: string } {
+  if (found !== undefined) return found
+  installK6(say)
+  const program = findK6()
+  if (program === null)
+    throw new Error('These tests need k6 in PATH or in the variable K6, or micromamba to install it.')
+  const version = /v(\d+\.\d+\.\d+)/.exec(execFileSync(program, ['version'], { encoding: 'utf8' }))![1]
+  console.log(`Comparing with k6 ${version} (${program})`)
+  // The cases run in folders of their own.
+  return (found = { program: existsSync(program) ? resolve(program) : program, version })
+}
+
+/** The command that runs a script, without a report to its makers or a port of its own. */
+export const k6Run = (): string[] => [k6().program, 'run', '--no-usage-report', '--address', '']
+
+/** Skips a case if the k6 at hand, such as that of conda-forge, is older than the behaviour that the case shows. */
+export function requireK6(since: string): void {
+  if (k6().version.localeCompare(since, 'en', { numeric: true }) < 0)
+    throw new Skipped(`k6 ${k6().version} is too old. Set K6 to the path of the latest release.`)
 }
 
 function checksIn({ checks = {}, groups = {} }): string[] {
@@ -51,8 +63,8 @@ async function runScript(command: string[], folder: string, script: string) {
 }
 
 /** Throws if the checks, the thresholds or the exit code differ. */
-export async function runInBoth(folder: string, script: string) {
-  const theirs = await runScript([installK6(), 'run', '--no-usage-report', '--address', ''], folder, script)
+export async function runInBoth(folder: string, script: string, scriptOfK6: string = script) {
+  const theirs = await runScript(k6Run(), folder, scriptOfK6)
   const ours = await runScript(STAMPEDE, folder, script)
   assert.deepEqual(ours.verdict, theirs.verdict)
   return { ours, theirs }

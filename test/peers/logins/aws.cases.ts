@@ -12,7 +12,7 @@ import { toCurl } from '../../../src/shared/task/commands/to-curl.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { endWithTests } from '../../support/end-with-tests.ts'
 import { startRedis } from '../../support/redis.ts'
-import { installK6 } from '../k6/tools.ts'
+import { k6Run } from '../k6/tools.ts'
 import { runNewman } from '../postman/newman.ts'
 import { installPackages, installRedis, runIn, Skipped, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
 import { KEYS, minio } from './minio.ts'
@@ -355,10 +355,7 @@ export const cases: Cases = {
       writeFiles(folder, { [name]: readFileSync(join(JSLIB, name), 'utf8') })
     writeFiles(folder, { 'script.js': k6Script(isLocal ? '.' : JSLIB), 'u.csv': usersFile() })
     const results = []
-    for (const [tool, command] of Object.entries({
-      k6: [installK6(), 'run', '--no-usage-report', '--address', ''],
-      stampede: STAMPEDE,
-    })) {
+    for (const [tool, command] of Object.entries({ k6: k6Run(), stampede: STAMPEDE })) {
       const flags = [
         '-e',
         `S3=${(await minio()).url}`,

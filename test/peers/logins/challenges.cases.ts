@@ -7,7 +7,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { freePort, untilListens } from '../../support/ports.ts'
-import { installK6 } from '../k6/tools.ts'
+import { k6Run } from '../k6/tools.ts'
 import { installRedis, runIn, STAMPEDE, writeFiles, type Case, type Cases } from '../programs.ts'
 import { ACCOUNTS, DOMAIN, withApache, type Access, type Apache } from './apache.ts'
 
@@ -200,7 +200,7 @@ function likeK6(auth: Scheme): Case {
         }`,
     })
     const counts = []
-    for (const tool of [[installK6(), 'run', '--no-usage-report', '--address', ''], STAMPEDE]) {
+    for (const tool of [k6Run(), STAMPEDE]) {
       const { output } = await runIn(folder, [
         ...tool,
         '-q',

@@ -6,6 +6,8 @@ export interface ScriptCase {
   body: string
   files?: Record<string, string>
   seen: string
+  /** The first release of k6 in which the script sees this. */
+  since?: string
 }
 
 export type ScriptCases = Record<string, ScriptCase>
