@@ -31,6 +31,9 @@ describe('stampede run script.js', () => {
   test.each([
     ["{ vus: __ENV.N, iterations: '6' }", ['-e', 'N=2'], {}, { users: 2, iterations: 6 }],
     ["{ scenarios: { a: { executor: 'per-vu-iterations', vus: '3' } } }", [], {}, { users: 3, iterations: 3 }],
+    ['{ vus: 3 }', [], {}, { users: 3, iterations: 3 }],
+    ['{ vus: 3 }', ['-u', '5'], {}, { users: 5, iterations: 5 }],
+    ['{}', [], { K6_VUS: '2' }, { users: 2, iterations: 2 }],
     ['{ iterations: 1 }', [], { K6_VUS: '2', K6_ITERATIONS: '4' }, { users: 2, iterations: 4 }],
     ['{}', ['-i', '3'], { K6_VUS: '2', K6_DURATION: '1h' }, { users: 2, iterations: 3 }],
     ["{ scenarios: { a: { executor: 'shared-iterations' } } }", [], { K6_VUS: '2' }, { users: 1, iterations: 1 }],
@@ -49,6 +52,18 @@ describe('stampede run script.js', () => {
     const script = `export const options = ${options}\nexport default () => {}`
     const { stdout, stderr } = await run(script, [...flags, '--explain'], env)
     expect(parse(/^load:\n(?: .*\n)+/m.exec(stdout)?.[0] ?? ''), stderr).toEqual({ load })
+  })
+
+  test.each([
+    ['vus: 2,', [], {}, true],
+    ['', ['--vus', '2'], {}, true],
+    ['', [], { K6_VUS: '2' }, true],
+    ['', ['--vus', '2', '-i', '2'], {}, false],
+  ])('says whether scenarios run that k6 would replace: %s %j %j', async (vus, flags, env, warns) => {
+    const script = `export const options = { ${vus} scenarios: { a: { executor: 'shared-iterations', iterations: 2 } } }
+      export default () => {}`
+    const { stdout, stderr } = await run(script, [...flags, '--explain'], env)
+    expect((stdout + stderr).includes('k6 would replace'), stdout + stderr).toBe(warns)
   })
 
   test('passes what setup() returns to the iterations as JSON, also a response', async () => {

@@ -3,13 +3,14 @@ import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { installPackages, writeFiles, type Cases } from '../programs.ts'
 import { BUNDLES, PROJECT } from './bundles.ts'
-import { FILES, SCRIPTS } from './scripts.ts'
-import { assertSameResult } from './tools.ts'
+import { FILES, SCRIPTS, SINCE } from './scripts.ts'
+import { assertSameResult, requireK6 } from './tools.ts'
 
 export const cases: Cases = {}
 
 for (const [name, script] of Object.entries(SCRIPTS)) {
   cases[name] = (folder) => {
+    if (name in SINCE) requireK6(SINCE[name])
     writeFiles(folder, { ...FILES, 'script.js': script })
     return assertSameResult(folder, 'script.js')
   }

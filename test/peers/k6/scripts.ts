@@ -42,6 +42,10 @@ const BODIES = {
     export const options = { scenarios: Object.fromEntries(Array.from({ length: 25 }, (_, i) => one(i))),
       thresholds: { 'http_reqs{scenario:s3}': ['count==2'], iterations: ['count==50'] } }
     export default () => { http.get([BASE, exec.scenario.name, __ENV.PAGE, exec.scenario.iterationInTest].join('/')) }`,
+  'vus-alone': `export const options = { vus: 3 }
+    export default () => { http.get([BASE, __VU, exec.test.options.scenarios.default.iterations].join('/')); sleep(1) }`,
+  'unresolved-promise': `export const options = { iterations: 2, thresholds: { iterations: ['count==2'] } }
+    export default async () => { http.get(BASE + '/before'); await new Promise(() => {}); http.get(BASE + '/after') }`,
   rps: `export const options = { vus: 2, iterations: 4, rps: 50 }
     export default () => { http.get(BASE); sleep(0.1) }`,
   'delayed-abort': `export const options = { iterations: 12, thresholds: {
@@ -55,6 +59,9 @@ const BODIES = {
   'unused-browser': `import { browser } from 'k6/browser'
     export default () => { http.get(BASE) }`,
 }
+
+/** The first release of k6 that runs a script this way. */
+export const SINCE: Record<string, string> = { 'vus-alone': '2.1' }
 
 const manual = readFileSync(new URL('../../../docs/guide/k6-scripts.md', import.meta.url), 'utf8')
 

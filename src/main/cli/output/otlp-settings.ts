@@ -54,7 +54,7 @@ export function collectorOfK6(env: NodeJS.ProcessEnv): Collector {
   return {
     address: url.href,
     protocol: protocol === 'grpc' ? protocol : 'http/protobuf',
-    headers: Object.fromEntries(headers),
+    headers: { ...Object.fromEntries(headers), ...basicLoginOf(env) },
     tls: {
       ca: file('TLS_CERTIFICATE'),
       cert: file('TLS_CLIENT_CERTIFICATE'),
@@ -65,4 +65,9 @@ export function collectorOfK6(env: NodeJS.ProcessEnv): Collector {
     prefix: text('METRIC_PREFIX') ?? '',
     intervalMs,
   }
+}
+
+function basicLoginOf(env: NodeJS.ProcessEnv): Record<string, string> {
+  const { K6_OTEL_HTTP_EXPORTER_USERNAME: user, K6_OTEL_HTTP_EXPORTER_PASSWORD: password = '' } = env
+  return user ? { Authorization: `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}` } : {}
 }

@@ -55,7 +55,7 @@ function shortcut(options: Foreign): LoadSpec | null {
   if (stages.length > 0) return rampingUsers(stages, vus ?? 1)
   const duration = k6Duration(options['duration'])
   if (vus === undefined && iterations === undefined && duration === undefined) return null
-  return closed(vus ?? 1, duration, iterations)
+  return closed(vus ?? 1, duration, duration === undefined ? (iterations ?? vus) : iterations)
 }
 
 function scenario(name: string, options: Foreign, notes: ImportNotes): LoadSpec | null {

@@ -105,11 +105,13 @@ function withLoad({ script, options, functions }: ReadScript, load: Fields, note
 
 /** @param name of the scenario; undefined if the script has none. */
 function singleScenario(
-  { script, options, functions }: ReadScript,
+  { script, options: written, functions }: ReadScript,
   scenarios: Record<string, Fields>,
   name: string | undefined,
   notes: ImportNotes,
 ): Fields {
+  // As in k6, `vus` alone is also the number of iterations.
+  const options = hasLoad(written) || !written['vus'] ? written : { ...written, iterations: written['vus'] }
   const {
     exec = 'default',
     env,
@@ -200,7 +202,7 @@ function scenariosOf(options: Fields): Record<string, Fields> {
   return Object(options['scenarios']) as Record<string, Fields>
 }
 
-function hasLoad({ stages, duration, iterations, scenarios }: Fields): boolean {
+export function hasLoad({ stages, duration, iterations, scenarios }: Fields): boolean {
   return isSet(stages) || isSet(scenarios) || [duration, iterations].some((value) => (value ?? '') !== '')
 }
 

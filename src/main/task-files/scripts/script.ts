@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { readScript } from './read-script.ts'
-import { checkOptions, taskOfScript } from './script-task.ts'
+import { checkOptions, hasLoad, taskOfScript } from './script-task.ts'
 import { dataDirOf } from '../../config/sources.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import { isSet } from '../../imports/formats/k6-options.ts'
@@ -119,6 +119,9 @@ function applyFlags(
   // Flags take precedence over variables such as K6_DURATION.
   const variables = isOnce || chosen.flags !== flags ? {} : environment
   const replaced = withLoadOf(withLoadVariables(chosen.flags, chosen.options, variables), chosen.options)
+  const hasUsers = [all['vus'], variables['K6_VUS'], flags.user, flags.users, flags.connections].some(isSet)
+  const runsScenarios = isSet(all['scenarios']) && replaced.load === null && !isSet(task.load ?? task['scenarios'])
+  if (hasUsers && runsScenarios) notes.push(problem('vus', msg('start.vusBesideScenarios')))
   const flagged = withFlaggedOptions(chosen.options, replaced, flags.tag)
   const options = flags.summaryExport === undefined ? flagged : withSummaryMetrics(flagged)
   for (const feature of (settings['features'] ?? []) as string[])
@@ -162,7 +165,7 @@ interface FlaggedLoad {
   /** Null: the load of the script is kept, and flags only adjust it. */
   load: Fields | null
   flags: RunFlags
-  /** The number of virtual users with which the stages of the script begin, if a flag sets it. */
+  /** The number of virtual users that replaces the option `vus`, if a flag sets it. */
   firstUsers?: number
 }
 
@@ -170,7 +173,8 @@ interface FlaggedLoad {
  * Interprets the load flags as k6 does: `-u` is the number of virtual users. A stage's target also counts users, unless
  * it has a unit, as in `30s:500/s`.
  */
-function withLoadOf({ user, ...flags }: RunFlags, { vus, stages: written }: Fields): FlaggedLoad {
+function withLoadOf({ user, ...flags }: RunFlags, options: Fields): FlaggedLoad {
+  const { vus, stages: written } = options
   const users = flags.users ?? flags.connections ?? user
   const given = users === undefined || flags.users !== undefined ? flags : { ...flags, connections: users }
   const first = String(users ?? (typeof vus === 'number' ? vus : 1))
@@ -185,7 +189,9 @@ function withLoadOf({ user, ...flags }: RunFlags, { vus, stages: written }: Fiel
   if (flags.rate !== undefined) return { load: {}, flags: given }
   const isReplaced = (flags.duration ?? flags.requests ?? flags.iterationsPerUser) !== undefined
   if (isReplaced) return { load: { connections: first }, flags: given }
-  if (!isSet(written) || !/^\d+$/.test(users ?? '')) return { load: null, flags: given }
+  if (!/^\d+$/.test(users ?? '')) return { load: null, flags: given }
+  if (!hasLoad(options)) return { load: null, flags: given, firstUsers: Number(users) }
+  if (!isSet(written)) return { load: null, flags: given }
   const { connections: _, users: __, ...others } = given
   return { load: null, flags: others, firstUsers: Number(users) }
 }
@@ -219,7 +225,7 @@ const READ_ELSEWHERE = /^K6_(VUS|DURATION|ITERATIONS|STAGES|LOCAL_IPS|SUMMARY_EX
 const OF_OTHER_PARTS = /^K6_(CLOUD|BROWSER|PROMETHEUS_RW|INFLUXDB|STATSD|KAFKA)_|^K6_VERSION$/
 const OF_OUTPUTS = /^K6_(OUT|WEB_DASHBOARD(_EXPORT)?)$/
 const OF_OTLP =
-  /^K6_OTEL_(EXPORTER_(PROTOCOL|TYPE)|(GRPC|HTTP)_EXPORTER_(ENDPOINT|INSECURE)|HTTP_EXPORTER_URL_PATH|EXPORT_INTERVAL|HEADERS|SERVICE_(NAME|VERSION)|TLS_(CERTIFICATE|CLIENT_(CERTIFICATE|KEY)|INSECURE_SKIP_VERIFY)|METRIC_PREFIX)$/
+  /^K6_OTEL_(EXPORTER_(PROTOCOL|TYPE)|(GRPC|HTTP)_EXPORTER_(ENDPOINT|INSECURE)|HTTP_EXPORTER_(URL_PATH|USERNAME|PASSWORD)|EXPORT_INTERVAL|HEADERS|SERVICE_(NAME|VERSION)|TLS_(CERTIFICATE|CLIENT_(CERTIFICATE|KEY)|INSECURE_SKIP_VERIFY)|METRIC_PREFIX)$/
 
 /** Names each `K6_*` variable that neither Stampede nor the script reads, and `--rps`, which means something else here. */
 export function unusedSettings({ env: read = {} }: ScriptSpec, flags: RunFlags, env: NodeJS.ProcessEnv): Problem[] {

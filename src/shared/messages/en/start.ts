@@ -146,6 +146,8 @@ export const start = {
     '{expression} would have no values, because users log in during the ramp, which is not measured.',
   'start.measureRamp': 'Remove the threshold, or measure the ramp too.',
   'start.thresholdOfOther': 'This threshold is left out, because its scenario does not run.',
+  'start.vusBesideScenarios':
+    'The scenarios of the script run. k6 would replace them by one iteration of the default function for each user.',
   'start.k6Feature': 'This experimental feature of k6 has no effect here.',
 
   // Why a flag has no effect. Each text follows the names of the flags.

@@ -40,6 +40,8 @@ test('K6_OTEL_* chooses the collector', () => {
       K6_OTEL_HTTP_EXPORTER_URL_PATH: '/m',
     }),
   ).toMatchObject({ address: 'http://localhost:4318/m', protocol: 'http/protobuf' })
+  const login = { K6_OTEL_HTTP_EXPORTER_USERNAME: 'ada', K6_OTEL_HTTP_EXPORTER_PASSWORD: 'a:b' }
+  expect(collectorOfK6(login).headers).toEqual({ Authorization: `Basic ${btoa('ada:a:b')}` })
   expect(() => collectorOfK6({ K6_OTEL_HEADERS: 'sesame' })).toThrow(/^(?!.*sesame).*K6_OTEL_HEADERS/)
 })
 

@@ -94,7 +94,7 @@ describe('k6 options', () => {
 
   it.each<[string, object, object, object?]>([
     ['users and a duration', { vus: 10, duration: '1m30s' }, { connections: 10, duration: '1m30s' }],
-    ['only users, with the default duration of k6', { vus: 10 }, { connections: 10, duration: '10m' }],
+    ['only users, which is also the number of iterations', { vus: 10 }, { connections: 10, requests: 10 }],
     ['users and iterations', { vus: 5, iterations: 100 }, { connections: 5, requests: 100 }],
     [
       'users with a limit of requests per second',

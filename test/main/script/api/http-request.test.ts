@@ -94,8 +94,8 @@ describe('a request', () => {
 
 describe('the body of a request', () => {
   test.each([
-    [`{ b: 'x y&é*', a: [1, true], c: null }`, 'a=1&a=true&b=x+y%26%C3%A9%2A&c=%3Cnil%3E'],
-    [`{ a: [undefined, [1, 2]], o: { b: 1, a: 'x' } }`, 'a=%3Cnil%3E&a=%5B1+2%5D&o=map%5Ba%3Ax+b%3A1%5D'],
+    [`{ b: 'x y&é*', a: [1, true], c: null }`, 'a=1&a=true&b=x+y%26%C3%A9%2A&c='],
+    [`{ a: [undefined, [1, 2]], o: { b: 1, a: 'x' } }`, 'a=&a=&o='],
     ['{ a: [123456.5, 1234567.5, 123456789012, 1e20] }', 'a=123456.5&a=1.2345675e%2B06&a=123456789012&a=1e%2B20'],
     ['{ a: [0.0001, 0.00001, 0, -0, Infinity, NaN] }', 'a=0.0001&a=1e-05&a=0&a=-0&a=%2BInf&a=NaN'],
     ['{}', ''],
@@ -103,6 +103,17 @@ describe('the body of a request', () => {
     const { body, headers } = await bodyOf(value)
     expect(body).toBe(form)
     expect(headers['Content-Type']).toBe('application/x-www-form-urlencoded')
+  })
+
+  test.each([
+    [`post('http://a.test/', { a: [1], b: null, c: {}, d: [[1]] })`, ['"c" is sent empty', '"d" is sent empty']],
+    [`post('http://a.test/', { file: http.file('x'), a: [1] })`, ['"a" is sent empty']],
+    [`get('http://a.test/', null, { headers: {} })`, ['http.get() ignores its third argument']],
+    [`get('http://a.test/', { headers: {} })`, []],
+  ])('has a warning for each part of http.%s that is not sent', async (call, parts) => {
+    const { host } = await execute(`await http.${call}`)
+    const warnings = host.events.filter((event) => event.startsWith('warn:'))
+    expect(warnings).toEqual(parts.map((part) => expect.stringContaining(part)))
   })
 
   test('is sent as it is for text and bytes', async () => {

@@ -60,11 +60,13 @@ test('console writes values as k6 does', async () => {
   const { host } = await execute(`
     const round = {}; round.self = round
     console.log('a', 1, null, { b: 'x', c: [1, { d: undefined }], f() {} })
-    console.warn(round, [], new Error('oops')); console.error(new Date(0)); console.debug(undefined, fail)`)
+    console.warn(round, [], new Error('oops')); console.error(new Date(0)); console.debug(undefined, fail)
+    console.log(new Uint8Array([4, 255]).buffer, { v: new Int32Array([4, -2]) }, new Uint8Array())`)
   expect(host.events).toEqual([
     'info: a 1 null { b: "x", c: [ 1, { d: null } ], f: [object Function] }',
     'warn: { self: [Circular] } [] Error: oops',
     'error: "1970-01-01T00:00:00.000Z"',
     'debug: undefined [object Function]',
+    'info: ArrayBuffer { [Uint8Contents]: <04 ff>, byteLength: 2 } { v: Int32Array(2) [ 4, -2 ] } Uint8Array(0) []',
   ])
 })

@@ -15,6 +15,24 @@ export const VALUES: ScriptCases = {
       see(json('a'), html('b').text(), Reflect.ownKeys(echo()).includes('status'))`,
     seen: 'a1 t true true false 200 2 200 1 x true',
   },
+  'a form has empty values for null and for what is nested': {
+    since: '2.3',
+    body: `see(http.post(__ENV.BASE, { a: null, b: undefined, c: [1, null, [2], { d: 3 }], e: { f: 4 } }).body)
+      const { body } = http.post(__ENV.BASE, { file: http.file('x'), none: null, list: [1] })
+      see(/"none"\\s+--/.test(body), /"list"\\s+--/.test(body))`,
+    seen: 'a=&b=&c=1&c=&c=&c=&e= true true',
+  },
+  'the built-in functions of k6 2 exist': {
+    since: '2.4',
+    body: `see(new TextDecoder().decode(new TextEncoder().encode('ab')), Uint8Array.fromHex('6b36').toBase64())
+      see([...new Set([1, 2]).difference(new Set([1]))], JSON.stringify([JSON.rawJSON('9007199254740993')]))
+      see(Error.isError(new Error()), http.query(__ENV.BASE, 'q').request.method)
+      const { subtle } = crypto, bytes = new Uint8Array([1]), pair = await subtle.generateKey('Ed25519', true, ['sign', 'verify'])
+      see(await subtle.verify('Ed25519', pair.publicKey, await subtle.sign('Ed25519', pair.privateKey, bytes), bytes))
+      const key = await subtle.importKey('raw', bytes, 'PBKDF2', false, ['deriveBits'])
+      see((await subtle.deriveBits({ name: 'PBKDF2', hash: 'SHA-256', salt: bytes, iterations: 2 }, key, 64)).byteLength)`,
+    seen: 'ab azY= 2 [9007199254740993] true QUERY true 8',
+  },
   'check() takes the properties of any value': {
     body: `for (const checks of [() => false, 5, [1, 0]]) see(check(1, checks))`,
     seen: 'true true false',

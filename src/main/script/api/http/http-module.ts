@@ -32,11 +32,15 @@ const CONSTANTS = {
   OCSP_REASON_AA_COMPROMISE: 'aa_compromise',
 }
 
-type SendWithoutBody = (user: User, url: unknown, params?: Params) => Promise<Response>
+type SendWithoutBody = (user: User, url: unknown, params?: Params, extra?: unknown) => Promise<Response>
 type SendWithBody = (user: User, url: unknown, body?: unknown, params?: Params) => Promise<Response>
 
 function withoutBody(method: string): SendWithoutBody {
-  return (user, url, params) => blocking(user, send(user, true, method, url, null, params))
+  const warning = `http.${method.toLowerCase()}() ignores its third argument. It has no body, so the parameters are the second.`
+  return (user, url, params, extra) => {
+    if (extra !== undefined) user.host.log('warn', warning)
+    return blocking(user, send(user, true, method, url, null, params))
+  }
 }
 
 function withBody(method: string): SendWithBody {

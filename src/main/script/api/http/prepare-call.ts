@@ -44,7 +44,7 @@ export function prepareCall(
   params: Record<string, unknown> | null | undefined,
 ): Call {
   const { url, credentials } = parseAddress(address)
-  const encoded = encodeBody(body)
+  const encoded = encodeBody(body, user.host)
   const { http } = user
   const request: ScriptRequest = {
     method,

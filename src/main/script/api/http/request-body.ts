@@ -3,6 +3,7 @@ import { brotliCompressSync, deflateSync, gzipSync, zstdCompressSync } from 'nod
 import { multipartBody, partHead } from '../../../content/multipart.ts'
 import { originalBytes } from '../../body-text.ts'
 import { escapeField } from '../../escape-field.ts'
+import type { ScriptHost } from '../../host.ts'
 import { bytesOf } from '../../library/bytes.ts'
 import { OTHER_ERROR, RequestError } from './failures.ts'
 
@@ -31,7 +32,7 @@ export interface EncodedBody {
 const NO_BODY: EncodedBody = { data: null, contentType: null }
 
 /** Encodes what the script gave as the body: text, bytes, or an object with the fields of a form. */
-export function encodeBody(body: unknown): EncodedBody {
+export function encodeBody(body: unknown, host: Pick<ScriptHost, 'log'>): EncodedBody {
   if (body === null || body === undefined) return NO_BODY
   if (typeof body === 'string') return { data: originalBytes(body) ?? body, contentType: null }
   if (body instanceof ArrayBuffer || ArrayBuffer.isView(body)) return { data: bytesOf(body), contentType: null }
@@ -40,8 +41,21 @@ export function encodeBody(body: unknown): EncodedBody {
     throw new RequestError(OTHER_ERROR, `The body of a request cannot be ${type}; write JSON.stringify(…) for JSON.`)
   }
   const fields = Object.entries(body)
-  if (fields.some(([, value]) => value instanceof FileData)) return encodeMultipart(fields)
+  const hasFile = fields.some(([, value]) => value instanceof FileData)
+  for (const [name, value] of fields) {
+    // Only a form without files repeats a field for each element of an array.
+    if (Array.isArray(value) && !hasFile ? value.some(isNested) : isNested(value) && !(value instanceof FileData))
+      host.log(
+        'warn',
+        `The form field "${name}" is sent empty, because it holds an object or an array. Convert it to text, e.g. with JSON.stringify(…).`,
+      )
+  }
+  if (hasFile) return encodeMultipart(fields)
   return { data: encodeForm(fields), contentType: 'application/x-www-form-urlencoded' }
+}
+
+function isNested(value: unknown): boolean {
+  return typeof value === 'object' && value !== null
 }
 
 /** URL-encodes form fields, sorted by name as in k6. */
@@ -90,14 +104,10 @@ export function compressBody(body: string | Uint8Array, algorithms: string[]): U
   )
 }
 
-/** Returns the text of a form field. k6 prints values in the default format of Go, such as `<nil>` or `map[a:1]`. */
+/** Returns the text of a form field. As in k6, null and nested values are empty, and numbers have the format of Go. */
 function fieldText(value: unknown): string {
-  if (value === null || value === undefined) return '<nil>'
-  if (typeof value === 'number') return numberText(value)
-  if (typeof value !== 'object') return `${value as string}`
-  if (Array.isArray(value)) return `[${Array.from(value, fieldText).join(' ')}]`
-  const names = Object.keys(value).sort()
-  return `map[${names.map((name) => `${name}:${fieldText(Reflect.get(value, name))}`).join(' ')}]`
+  if (value === undefined || typeof value === 'object') return ''
+  return typeof value === 'number' ? numberText(value) : `${value as string}`
 }
 
 function numberText(value: number): string {

@@ -1,3 +1,5 @@
+import { isTypedArray } from 'node:util/types'
+
 /** Formats a value like k6's `console.log()`: strings as they are, objects with their fields. */
 export function inspectValue(value: unknown): string {
   return typeof value === 'object' && value !== null ? inspect(value, []) : inspectPlain(value)
@@ -11,8 +13,9 @@ function inspect(value: unknown, outer: readonly object[]): string {
   if (outer.includes(value)) return '[Circular]'
   if (value instanceof Error) return String(value)
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'Invalid Date' : `"${value.toISOString()}"`
-  if (value instanceof ArrayBuffer) return `[ArrayBuffer: ${value.byteLength} bytes]`
-  if (ArrayBuffer.isView(value)) return `[${value.constructor.name}: ${value.byteLength} bytes]`
+  if (value instanceof ArrayBuffer) return inspectBuffer(value)
+  if (isTypedArray(value))
+    return `${value.constructor.name}(${value.length}) ${value.length === 0 ? '[]' : `[ ${value.join(', ')} ]`}`
   const inner = [...outer, value]
   if (Array.isArray(value)) {
     return value.length === 0 ? '[]' : `[ ${Array.from(value, (one) => inspect(one, inner)).join(', ')} ]`
@@ -23,6 +26,11 @@ function inspect(value: unknown, outer: readonly object[]): string {
   if (typeof fields !== 'object' || fields === null) return inspect(fields, inner)
   const entries = Object.entries(fields).map(([name, field]) => `${name}: ${inspect(field, inner)}`)
   return entries.length === 0 ? '{}' : `{ ${entries.join(', ')} }`
+}
+
+function inspectBuffer(buffer: ArrayBuffer): string {
+  const bytes = new Uint8Array(buffer).toHex().replace(/..(?!$)/g, '$& ')
+  return `ArrayBuffer { [Uint8Contents]: <${bytes}>, byteLength: ${buffer.byteLength} }`
 }
 
 function inspectPlain(value: unknown): string {

@@ -36,14 +36,14 @@ export function unwatchUser(user: WatchedUser): void {
 }
 
 /**
- * Ends iterations that wait for a promise which nothing can resolve, as k6 does. An iteration counts as stuck if it had
+ * Fails iterations that wait for a promise which nothing can resolve, as k6 does. An iteration counts as stuck if it had
  * no pending call or timer for a whole interval.
  */
 export function endIdleIterations(): void {
   for (const user of users) {
     if (!user.isWaitingForNothing) continue
     if (user.isIdle) {
-      user.host.log('warn', 'An iteration was ended because it waited for a promise that is never resolved.')
+      user.fail('The function did not finish, because it waits for a promise that is never resolved.')
       user.endIteration()
     } else user.isIdle = true
   }

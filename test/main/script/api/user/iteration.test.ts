@@ -89,7 +89,7 @@ describe('an iteration', () => {
     expect(host.events).toEqual(['GET http://a.test/'])
   })
 
-  test('is ended if it waits for a promise that is never resolved', async () => {
+  test('fails if it waits for a promise that is never resolved', async () => {
     const program = await programOf(
       `exports.default = async () => { await http.get(${URL}); await new Promise(() => {}) }`,
     )
@@ -100,10 +100,9 @@ describe('an iteration', () => {
       await new Promise((resolve) => setImmediate(resolve))
       endIdleIterations()
       endIdleIterations()
-      expect(await end).toMatchObject({ error: null })
+      expect((await end).error).toContain('never resolved')
     }
-    const warning = 'warn: An iteration was ended because it waited for a promise that is never resolved.'
-    expect(host.events).toEqual(['GET http://a.test/', warning, 'GET http://a.test/', warning])
+    expect(host.events).toEqual(['GET http://a.test/', 'GET http://a.test/'])
   })
 })
 
