@@ -43,11 +43,13 @@ function append(list: List, member: Member, index: string | null): void {
   reference[index] = Object.hasOwn(reference, index) ? [reference[index]!, member].flat() : member
 }
 
+const lowerCase = cached((name) => name.toLowerCase())
+
 export function postmanHeaders(parent: object, pairs: Pairs): Sdk.HeaderList {
   const list = emptyList(sdk.HeaderList, sdk.Header, parent)
   list._postman_listIndexCaseInsensitive = true
   list._postman_listAllowsMultipleValues = true
-  for (const [key, value] of pairs) append(list, plainHeader(key, value), key.toLowerCase())
+  for (const [key, value] of pairs) append(list, plainHeader(key, value), lowerCase(key))
   return list as never
 }
 
@@ -82,17 +84,4 @@ export function postmanAuth(type: string, values: Readonly<Record<string, string
     append(list, Object.assign(variable, { type: 'any', value, source: undefined, key }), key)
   }
   return auth as never
-}
-
-export function postmanText(raw: string, language: string | undefined): Sdk.RequestBody {
-  const body = Object.create(sdk.RequestBody.prototype) as Record<string, unknown>
-  body['mode'] = 'raw'
-  body['raw'] = raw
-  body['urlencoded'] = undefined
-  body['formdata'] = undefined
-  body['file'] = undefined
-  body['graphql'] = undefined
-  body['options'] = language ? { raw: { language } } : undefined
-  body['disabled'] = undefined
-  return body as never
 }

@@ -1,116 +1,104 @@
 import type * as Sdk from 'postman-collection'
-import stripJsonComments from 'strip-json-comments'
 import { msg } from '../../../shared/messages/en/code.ts'
-import { BODILESS_IN_POSTMAN, isGivenHeader, type PostmanOrigin } from '../../../shared/task/code.ts'
+import { isGivenHeader, type PostmanOrigin } from '../../../shared/task/code.ts'
 import { formPairs } from '../../../shared/task/request/form-text.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { Flight } from '../iteration/state/flight.ts'
-import {
-  encodedRequest,
-  partsOfRequest,
-  postmanRequest,
-  withAuthApplied,
-  withFormType,
-  withPartTexts,
-} from './request-parts.ts'
-import type { Pair, PartsAuth, PartsBody, RequestParts, RequestRoute } from './request-parts.ts'
+import { isAdded, isType, PostmanEncoder, type EncodedRequest } from './postman-encoder.ts'
+import { partsOfRequest, postmanRequest, withPartTexts } from './request-parts.ts'
+import type { Pair, PartsAuth, PartsBody, RequestParts } from './request-parts.ts'
 import { sharedRequest, SimpleRequest, type SharedRequest } from './simple-request.ts'
 import type { StepRequest, StepRequestParts } from './step-request.ts'
 import { compilePlainText } from './task-variables.ts'
 import type { VariableScope } from './variable-scopes.ts'
 
 export function compilePostmanRequest(parts: StepRequestParts): (flight: Flight) => StepRequest {
-  const written = compileWritten(parts)
+  const { step, habits, warn } = parts
+  const origin = step.postman!
   let last: { written: RequestParts; shared: SharedRequest } | undefined
-  const modelOf: ModelOf = (request) => {
-    if (!parts.isUsedSimply) return postmanRequest(withoutAdded(request, parts.step.postman!))
-    if (last?.written !== request)
-      last = { written: request, shared: sharedRequest(withoutAdded(request, parts.step.postman!)) }
+  const modelOf = (request: RequestParts): Model => {
+    if (!parts.isUsedSimply) return postmanRequest(withoutAdded(request, origin))
+    if (last?.written !== request) last = { written: request, shared: sharedRequest(withoutAdded(request, origin)) }
     return new SimpleRequest(last.shared)
   }
-  return (flight) => new PostmanRequest(parts, () => written(flight), modelOf)
+  const encoder = new PostmanEncoder(parts, writtenBody(step.request) !== null)
+  const ofStep = { origin, habits, warn, encoder, written: compileWritten(parts), modelOf }
+  return (flight) => new PostmanRequest(ofStep, flight)
 }
 
 type Model = Sdk.Request | SimpleRequest
-/** Makes the `pm.request` of the scripts before a request. */
-type ModelOf = (written: RequestParts) => Model
 
 function withoutAdded(written: RequestParts, origin: PostmanOrigin): RequestParts {
   return { ...written, headers: written.headers.filter((one) => !isAdded(one, origin)) }
 }
 
-function isAdded([name]: Pair, { added }: PostmanOrigin): boolean {
-  return added?.includes(name) === true
+/** What all executions of a step have in common. */
+interface PostmanStep extends Pick<StepRequestParts, 'habits' | 'warn'> {
+  origin: PostmanOrigin
+  encoder: PostmanEncoder
+  written: (flight: Flight) => RequestParts
+  /** Makes the `pm.request` of the scripts before a request. */
+  modelOf: (written: RequestParts) => Model
 }
 
 /** A request of Postman. Code sees it with `{{name}}`, and the variables are replaced when the scripts have ended. */
 class PostmanRequest implements StepRequest {
-  readonly #route: RequestRoute
-  readonly #origin: PostmanOrigin
-  readonly #step: Pick<StepRequestParts, 'step' | 'habits' | 'warn'>
-  readonly #written: () => RequestParts
-  readonly #modelOf: ModelOf
+  readonly #step: PostmanStep
+  readonly #flight: Flight
   /** What the model was made from. */
   #parts: RequestParts | null = null
   /** Set once the request is sent. Few scripts look at it then. */
-  #shown: (() => RequestParts) | null = null
+  #encoded: EncodedRequest | null = null
   #model: Model | null = null
 
-  constructor({ route, step, habits, warn }: StepRequestParts, written: () => RequestParts, modelOf: ModelOf) {
-    this.#route = route
-    this.#origin = step.postman!
-    this.#step = { step, habits, warn }
-    this.#written = written
-    this.#modelOf = modelOf
+  constructor(step: PostmanStep, flight: Flight) {
+    this.#step = step
+    this.#flight = flight
   }
 
   get model(): Sdk.Request {
     this.#model ??=
-      this.#shown === null
-        ? this.#modelOf((this.#parts = this.#written()))
-        : postmanRequest((this.#parts = this.#shown()))
+      this.#encoded === null
+        ? this.#step.modelOf((this.#parts = this.#step.written(this.#flight)))
+        : postmanRequest((this.#parts = shownParts(this.#encoded)))
     return this.#model as Sdk.Request
   }
 
   finish(variables: VariableScope): CompiledRequest {
-    const written = this.#model === null ? this.#written() : this.#parts!
+    const { origin, encoder, warn } = this.#step
+    const written = this.#model === null ? this.#step.written(this.#flight) : this.#parts!
     const changed = this.#model === null ? written : this.#changed(this.#model, written)
-    const filled = withAuthApplied(withPartTexts(changed, (text) => variables.replaceIn(text)))
-    const parts = this.#hasNewType(changed) ? withFormType(filled) : filled
-    const { server } = this.#origin
-    if (server !== undefined)
-      parts.url = parts.url.replace(/^\s*(?:[a-z][a-z\d+.-]*:\/\/)?[^/?#]*/i, () => server.replace(/\/+$/, ''))
-    const body = sentBody(parts, this.#step)
-    const isEmpty = body === null || (body.mode === 'raw' && body.raw === '')
-    const sent = isEmpty ? parts.headers.filter((one) => !isAdded(one, this.#origin) || !isType(one)) : parts.headers
-    const encoded = encodedRequest({ ...parts, headers: sent, body }, this.#route)
-    for (const name of this.#origin.given ?? [])
-      if (!isSentAsWritten(name, written, encoded)) this.#step.warn(msg('code.givenHeaderChanged', { name }))
+    const encoded = encoder.encode(changed, (text) => variables.replaceIn(text), this.#hasNewFormType(changed))
+    if (origin.given !== undefined)
+      for (const name of origin.given)
+        if (!isSentAsWritten(name, written, encoded.sent)) warn(msg('code.givenHeaderChanged', { name }))
     this.#model = null
-    this.#shown = () => shownParts(parts, encoded, body)
-    return encoded
+    this.#encoded = encoded
+    return encoded.sent
   }
 
   responded(): void {}
 
   /** The import has corrected the written type, unless the request forbids that. */
-  #hasNewType({ headers, body }: RequestParts): boolean {
-    if (this.#model === null || !this.#step.habits.correctsFormType) return false
+  #hasNewFormType({ headers, body }: RequestParts): boolean {
+    if (this.#model === null || body?.mode !== 'urlencoded' || !this.#step.habits.correctsFormType) return false
     const written = this.#parts!
     const hasSameType = findHeader(headers, 'content-type') === findHeader(written.headers, 'content-type')
-    return !hasSameType || body?.mode !== written.body?.mode
+    return !hasSameType || body.mode !== written.body?.mode
   }
 
   /** The request after the scripts, with the headers that Postman adds only then. */
   #changed(model: Model, written: RequestParts): RequestParts {
     const parts = model instanceof SimpleRequest ? model.parts() : partsOfRequest(model, written.body)
+    const { origin } = this.#step
+    if (origin.added === undefined) return parts
     const kindOf = ({ body }: RequestParts): unknown => (body?.mode === 'raw' && body.language) || body?.mode
     const hasSameType = kindOf(parts) === kindOf(written)
     const added = written.headers.filter(
       (one) =>
-        isAdded(one, this.#origin) &&
+        isAdded(one, origin) &&
         findHeader(parts.headers, one[0].toLowerCase()) === undefined &&
         (hasSameType || !isType(one)),
     )
@@ -119,7 +107,7 @@ class PostmanRequest implements StepRequest {
 }
 
 /** The request as code sees it after it was sent. */
-function shownParts(parts: RequestParts, sent: CompiledRequest, body: PartsBody | null): RequestParts {
+function shownParts({ parts, sent, body }: EncodedRequest): RequestParts {
   // Not Host and Content-Length, which would be wrong in a changed copy that a script sends.
   // newman does not show the type of a form either.
   const added = body?.mode === 'urlencoded' ? ['Host', 'Content-Type'] : ['Host']
@@ -143,28 +131,6 @@ function isSentAsWritten(name: string, written: RequestParts, sent: CompiledRequ
     return values[i]!.startsWith(start) && values[i]!.endsWith(end)
   }
   return given.length === values.length && given.every(fits)
-}
-
-/** An import has applied Postman's rules to the written body. They hold for what scripts and variables make of it too. */
-function sentBody(
-  { method, headers, body }: RequestParts,
-  { step, habits }: Pick<StepRequestParts, 'step' | 'habits'>,
-): PartsBody | null {
-  const written = step.request
-  if (habits.prunesBodies && BODILESS_IN_POSTMAN.has(method) && writtenBody(written) === null) return null
-  if (body?.mode !== 'raw') return body
-  const type = findHeader(headers, 'content-type')
-  const isTypeOff =
-    type === undefined &&
-    written.body !== undefined &&
-    findHeader(formPairs(written.headers), 'content-type') === undefined
-  if (isTypeOff) return { mode: 'file', bytes: Buffer.from(body.raw) }
-  const isJson = body.language === 'json' || /^application\/(?:\S+\+)?json/.test(type ?? '')
-  return isJson && /\/[/*]/.test(body.raw) ? { ...body, raw: stripJsonComments(body.raw, { whitespace: false }) } : body
-}
-
-function isType([name]: Pair): boolean {
-  return name.toLowerCase() === 'content-type'
 }
 
 /** Returns the request of a step in Postman's syntax. It is the same object while its values stay, so nobody may change it. */

@@ -4,8 +4,8 @@ import { FORM_TYPE, isFormType } from '../../../shared/task/collection-headers.t
 import { awsOfPostman } from '../../../shared/task/request/aws-auth.ts'
 import { encodeFormField, inPostmanOrder } from '../../../shared/task/request/form-text.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
-import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
-import { fieldEncoder } from '../../content/encode-text.ts'
+import type { PartSpec } from '../../../shared/task/task.ts'
+import { fieldEncoder, textEncoder } from '../../content/encode-text.ts'
 import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from '../request/http-syntax.ts'
 import { requestBodyOf, type RequestBody } from '../request/request-body.ts'
 import { awsSigner } from '../request/signed-request.ts'
@@ -13,7 +13,7 @@ import { basicOf, wireOf, type CompiledRequest, type Login, type Signer } from '
 import { sentLength } from '../transport/common/upload.ts'
 import { requestTarget } from '../iteration/targets/redirects.ts'
 import { sdk } from './libraries.ts'
-import { postmanAuth, postmanHeaders, postmanText, postmanUrl } from './postman-objects.ts'
+import { postmanAuth, postmanHeaders, postmanUrl } from './postman-objects.ts'
 import { bytesIn } from './sent-values.ts'
 import { refusePromise } from './variable-scopes.ts'
 import { codeText } from './variable-texts.ts'
@@ -63,8 +63,7 @@ export function postmanRequest({ method, url, headers, body, auth }: RequestPart
   request.url = postmanUrl(url)
   request.headers = postmanHeaders(request, headers)
   request.method = method.toUpperCase()
-  if (body?.mode === 'raw') request.body = postmanText(body.raw, body.language)
-  else if (body !== null) {
+  if (body !== null) {
     request.body = new sdk.RequestBody(undefined)
     request.body.update(postmanBodyOf(body))
   }
@@ -72,8 +71,10 @@ export function postmanRequest({ method, url, headers, body, auth }: RequestPart
   return request
 }
 
-function postmanBodyOf(body: Exclude<PartsBody, { mode: 'raw' }>): object {
+function postmanBodyOf(body: PartsBody): object {
   switch (body.mode) {
+    case 'raw':
+      return { mode: 'raw', raw: body.raw, ...(body.language && { options: { raw: { language: body.language } } }) }
     case 'graphql':
       return body
     case 'urlencoded':
@@ -160,33 +161,41 @@ export function authOfParts(given: unknown): PartsAuth | null {
   return { type: String(Reflect.get(auth, 'type')), values: Object.fromEntries(enabledPairs(auth.parameters())) }
 }
 
+type Change = (text: string) => string
+
 /** Applies a change to every text. */
-export function withPartTexts(
-  { method, url, headers, body, auth }: RequestParts,
-  change: (text: string) => string,
-): RequestParts {
-  const each = (pairs: readonly Pair[]): Pair[] => pairs.map((pair) => [change(pair[0]), change(pair[1])])
+export function withPartTexts({ method, url, headers, body, auth }: RequestParts, change: Change): RequestParts {
+  return {
+    method: change(method),
+    url: change(url),
+    headers: withPairTexts(headers, change),
+    body: withBodyTexts(body, change),
+    auth: withAuthTexts(auth, change),
+  }
+}
+
+function withPairTexts(pairs: readonly Pair[], change: Change): Pair[] {
+  return pairs.map((pair) => [change(pair[0]), change(pair[1])])
+}
+
+export function withBodyTexts(body: PartsBody | null, change: Change): PartsBody | null {
+  if (body?.mode === 'raw') return { mode: 'raw', raw: change(body.raw), language: body.language }
+  if (body?.mode === 'graphql') return { ...body, graphql: withTexts(body.graphql, change) }
+  if (body?.mode === 'urlencoded') return { ...body, fields: withPairTexts(body.fields, change) }
+  if (body?.mode !== 'formdata') return body
   const part = (one: PartSpec): PartSpec => ({
     ...one,
     name: change(one.name),
     ...(one.value !== undefined && { value: change(one.value) }),
   })
-  const changed = (): PartsBody | null => {
-    if (body?.mode === 'raw') return { ...body, raw: change(body.raw) }
-    if (body?.mode === 'graphql') return { ...body, graphql: withTexts(body.graphql, change) }
-    if (body?.mode === 'urlencoded') return { ...body, fields: each(body.fields) }
-    return body?.mode === 'formdata' ? { ...body, parts: body.parts.map(part) } : body
-  }
-  return {
-    method: change(method),
-    url: change(url),
-    headers: each(headers),
-    body: changed(),
-    auth: auth && { type: auth.type, values: withTexts(auth.values, change) },
-  }
+  return { ...body, parts: body.parts.map(part) }
 }
 
-function withTexts(values: Readonly<Record<string, string>>, change: (text: string) => string): Record<string, string> {
+export function withAuthTexts(auth: PartsAuth | null, change: Change): PartsAuth | null {
+  return auth && { type: auth.type, values: withTexts(auth.values, change) }
+}
+
+function withTexts(values: Readonly<Record<string, string>>, change: Change): Record<string, string> {
   const changed: Record<string, string> = {}
   for (const name of Object.keys(values)) changed[change(name)] = change(values[name]!)
   return changed
@@ -372,7 +381,7 @@ function loginOfParts(auth: PartsAuth | null): Login | null {
     : { type: 'digest', username, password }
 }
 
-function movedAddress(written: string, servers: readonly Pair[]): string {
+export function movedAddress(written: string, servers: readonly Pair[]): string {
   if (servers.length === 0) return written
   const url = written.trimStart().replace(/^(?![a-z][a-z\d+.-]*:\/\/)/i, 'http://')
   const found = servers.find(
@@ -383,8 +392,11 @@ function movedAddress(written: string, servers: readonly Pair[]): string {
 }
 
 export function contentOfParts(body: PartsBody | null, headers: readonly Pair[]): RequestBody | null {
-  const type = findHeader(headers, 'content-type')
-  const request: RequestSpec = { method: '', url: '', headers: type === undefined ? {} : { 'Content-Type': type } }
+  return contentOfType(body, findHeader(headers, 'content-type'))
+}
+
+/** @param type the Content-Type that the request names. */
+export function contentOfType(body: PartsBody | null, type = ''): RequestBody | null {
   switch (body?.mode) {
     case 'graphql': {
       const { variables = '', ...others } = body.graphql
@@ -395,11 +407,11 @@ export function contentOfParts(body: PartsBody | null, headers: readonly Pair[])
     case 'raw':
       if (body.raw === '') return null
       return {
-        bytes: requestBodyOf({ body: body.raw, ...request }, 0)!.bytes,
+        bytes: textEncoder(type, body.raw)?.(body.raw) ?? Buffer.from(body.raw),
         contentType: RAW_TYPES[body.language ?? ''] ?? 'text/plain',
       }
     case 'urlencoded': {
-      const encode = fieldEncoder(type ?? '') ?? encodeFormField
+      const encode = fieldEncoder(type) ?? encodeFormField
       const text = inPostmanOrder(body.fields)
         .map(([name, value]) => `${encode(name)}=${encode(value)}`)
         .join('&')
@@ -408,7 +420,9 @@ export function contentOfParts(body: PartsBody | null, headers: readonly Pair[])
     case 'formdata':
       for (const { name, file } of body.parts)
         if (file !== undefined) throw new Error(`code cannot read the file for the field ${name}`)
-      return body.parts.length === 0 ? null : requestBodyOf({ ...request, multipart: body.parts }, 0)
+      return body.parts.length === 0
+        ? null
+        : requestBodyOf({ method: '', url: '', headers: {}, multipart: body.parts }, 0)
     case 'file':
       return { bytes: body.bytes, contentType: null }
     default:
