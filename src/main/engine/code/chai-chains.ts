@@ -37,16 +37,6 @@ export const expect = Object.assign(function expect(object: unknown, message?: s
 // A plugin may add to Chai's function.
 Object.setPrototypeOf(expect, expectOfChai)
 
-/** For a plugin whose words each create several assertions about a value. */
-export function withCheapAssertions(plugin: Chai.ChaiPlugin): Chai.ChaiPlugin {
-  function CheapAssertion(object: unknown): unknown {
-    return expect(object)
-  }
-  CheapAssertion.prototype = prototype
-  Object.setPrototypeOf(CheapAssertion, Assertion)
-  return (chai, utils) => plugin({ ...chai, Assertion: CheapAssertion as never }, utils)
-}
-
 /** Changes Chai for the whole thread. Returns false if that was done before. */
 export function speedUpChains(): boolean {
   // The library outlives this module if that is loaded again.

@@ -1,10 +1,10 @@
 import { createRequire } from 'node:module'
 import * as chai from 'chai'
 import type * as Sdk from 'postman-collection'
-import { expect, speedUpChains, withCheapAssertions } from './chai-chains.ts'
+import { expect, speedUpChains } from './chai-chains.ts'
 import { loadCryptoJs } from './crypto-js.ts'
 import { parseForCode } from './exact-json.ts'
-import { passWithoutChai } from './passing-assertions.ts'
+import { passWithoutChai, withCheapAssertions } from './passing-assertions.ts'
 import { bytesIn } from './sent-values.ts'
 import type { CODE_MODULES } from '../../../shared/task/code-modules.ts'
 
@@ -240,8 +240,8 @@ export function extendLikePostman(): void {
   if (isExtended) return
   isExtended = true
   const plugin = createRequire(import.meta.url)('chai-postman') as (...parts: unknown[]) => Chai.ChaiPlugin
-  chai.use(withCheapAssertions(plugin(sdk, requireLibrary('lodash'), SchemaCheck)))
-  if (speedUpChains()) passWithoutChai(sdk.Response)
+  chai.use(withCheapAssertions(plugin(sdk, requireLibrary('lodash'), SchemaCheck), sdk.Response))
+  if (speedUpChains()) passWithoutChai()
   speedUpHeaders()
   extendBodies()
   for (const { prototype } of [sdk.Request, sdk.Response])

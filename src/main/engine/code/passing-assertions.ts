@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import { Assertion, util } from 'chai'
-import { defineMethod, defineWord, nextLink, type ChainableMethod, type Link } from './chai-chains.ts'
+import { defineMethod, defineWord, expect, nextLink, type ChainableMethod, type Link } from './chai-chains.ts'
 import { ScriptCall } from './script-call.ts'
 
 /**
@@ -81,11 +81,12 @@ const CHAINABLE: Readonly<Record<string, Rule>> = {
 }
 
 /** The words that Chai's assertions use themselves. Once a plugin has changed one, the rules no longer hold. */
-let basics: Record<'assert' | 'property' | 'eql' | 'a' | 'an', Method>
+let basics: Record<'assert' | 'property' | 'eql' | 'a' | 'an', Method> | undefined
 
 function hasPlugin(): boolean {
   const { assert, property, eql, __methods: methods } = prototype
   return (
+    basics === undefined ||
     // See `watchAssertions`.
     ((assert as { ofChai?: Method }).ofChai ?? assert) !== basics.assert ||
     property !== basics.property ||
@@ -114,6 +115,37 @@ function withRule(rule: Rule, word: string, ofChai: Method): Method {
     if (!passes(flags, rule(flags, values[0]), values[1])) return ofChai.apply(this, values)
     return passed(this, values[1], word, values[0])
   }
+}
+
+function withRangeRule(ofChai: Method): Method {
+  return function (this: Link, ...values: unknown[]): unknown {
+    const { object, doLength } = this.__flags
+    const [from, to, message] = values
+    const isUsual = typeof object === 'number' && typeof from === 'number' && typeof to === 'number' && !doLength
+    const isComparable = isUsual && !Number.isNaN(object + from + to)
+    if (!passes(this.__flags, isComparable ? object >= from && object <= to : undefined, message))
+      return ofChai.apply(this, values)
+    return passed(this, message, 'to be within ')
+  }
+}
+
+/** Chai would also sort and print the keys. */
+function withKeysRule(ofChai: Method): Method {
+  return function (this: Link, ...values: unknown[]): unknown {
+    const wanted = values.length === 1 && isList(values[0]) ? values[0] : values
+    return passes(this.__flags, hasKeys(this.__flags, wanted)) ? passed(this) : ofChai.apply(this, values)
+  }
+}
+
+function hasKeys({ object, any, contains, deep }: Flags, wanted: unknown[]): boolean | undefined {
+  if (typeOf(object) !== 'object' || any || deep || wanted.length === 0) return undefined
+  if (wanted.findIndex((key) => typeof key !== 'string') >= 0) return undefined
+  const keys: unknown[] = Object.keys(object as object)
+  if (!wanted.every((key) => keys.includes(key))) return false
+  if (contains) return true
+  return keys.every((key) => wanted.includes(key)) && Object.getOwnPropertySymbols(object).length === 0
+    ? true
+    : undefined
 }
 
 /** The chain goes on with the value of the property. */
@@ -154,21 +186,82 @@ function byWord(rules: Readonly<Record<string, Rule>>): (readonly [word: string,
   )
 }
 
+type Class = abstract new (...values: never[]) => object
+
+/** Stands in for the assertions with which each word of Postman's plugin first examines its subject. */
+function preconditionsOf(Response: Class): new (subject: unknown) => object {
+  return class {
+    readonly to = this
+    readonly be = this
+    readonly have = this
+    readonly #subject: unknown
+
+    constructor(subject: unknown) {
+      this.#subject = subject
+      if (hasPlugin()) return expect(subject) as never
+    }
+
+    get postmanResponse(): unknown {
+      return this.#subject instanceof Response || (Reflect.get(expect(this.#subject), 'postmanResponse') as unknown)
+    }
+
+    get postmanRequestOrResponse(): unknown {
+      return (
+        this.#subject instanceof Response || (Reflect.get(expect(this.#subject), 'postmanRequestOrResponse') as unknown)
+      )
+    }
+
+    property(name: string): void {
+      if (!(this.#subject instanceof Response && name in this.#subject)) expect(this.#subject).property(name)
+    }
+
+    a(type: string): void {
+      if (typeof this.#subject !== type) expect(this.#subject).a(type)
+    }
+
+    an(type: string): void {
+      expect(this.#subject).an(type)
+    }
+  }
+}
+
+/** For Postman's plugin. Its words also get the cheap links of `chai-chains.ts`. */
+export function withCheapAssertions(plugin: Chai.ChaiPlugin, Response: Class): Chai.ChaiPlugin {
+  const linked = (method: Method): Method =>
+    function (...values) {
+      return method.apply(this, values) ?? nextLink(this)
+    }
+  const ForPlugin = Object.assign(preconditionsOf(Response), {
+    addProperty: (word: string, method: Method) => Assertion.addProperty(word, linked(method) as never),
+    addMethod: (word: string, method: Method) => Assertion.addMethod(word, linked(method) as never),
+    addChainableMethod: Assertion.addChainableMethod.bind(Assertion),
+  })
+  return (chai, utils) => plugin({ ...chai, Assertion: ForPlugin as never }, utils)
+}
+
+/** The words that only set flags. */
+const FLAGS: Readonly<Record<string, Flags>> = {
+  not: { negate: true },
+  deep: { deep: true },
+  all: { all: true, any: false },
+}
+
 /** Changes Chai for the whole thread. To be called once, after Postman's plugin and `speedUpChains`. */
-export function passWithoutChai(Response: abstract new (...values: never[]) => object): void {
-  for (const [word, flag] of Object.entries({ not: 'negate', deep: 'deep' }))
+export function passWithoutChai(): void {
+  for (const [word, flags] of Object.entries(FLAGS))
     defineWord(word, (link) => {
-      link.__flags[flag] = true
+      Object.assign(link.__flags, flags)
       return nextLink(link)
     })
-  const isResponse: Rule = ({ object }) => object instanceof Response || undefined
-  for (const [word, rule] of byWord({ ...PROPERTIES, 'postmanResponse postmanRequestOrResponse': isResponse })) {
+  for (const [word, rule] of byWord(PROPERTIES)) {
     const { get } = Object.getOwnPropertyDescriptor(prototype, word) as { get: Method }
     defineWord(word, (link) => (passes(link.__flags, rule(link.__flags, undefined)) ? passed(link) : get.call(link)))
   }
   for (const [word, rule, first] of byWord(METHODS))
     defineMethod(word, withRule(rule, first, Reflect.get(prototype, word) as Method))
-  defineMethod('property', withPropertyRule(prototype.property))
+  const others = { property: withPropertyRule, within: withRangeRule, keys: withKeysRule, key: withKeysRule }
+  for (const [word, withOwnRule] of Object.entries(others))
+    defineMethod(word, withOwnRule(Reflect.get(prototype, word) as Method))
   const { assert, property, eql, __methods: methods } = prototype
   for (const [word, rule, first] of byWord(CHAINABLE))
     methods[word]!.method = withRule(rule, first, methods[word]!.method)

@@ -7,11 +7,15 @@ const value =
   pick(`0 | -0 | 1 | 2 | 200 | NaN | 1n | '' | 'a' | 'ab' | 'string' | 'array' | 'Object' | 'object' | 'length'
   | true | false | null | undefined | [] | [1, 'a'] | [NaN] | [[1]] | ({}) | ({ a: 1 }) | ({ a: [1, 2], length: 2 })
   | new Date(0) | new Set([1]) | new String('a') | Object.create(null) | ({ [Symbol.toStringTag]: 'Array' })
-  | ({ n: 0, get a() { return this.n++ } }) | response`)
-const word = pick('to | be | and | that | not | not | deep | own | nested | a | include | length | lengthOf')
-const property = pick('true | false | null | undefined | exist | empty | ok | success | postmanResponse | ture')
+  | ['a'] | ['a', 'length'] | ({ a: 1, [Symbol.iterator]: 1 }) | ({ n: 0, get a() { return this.n++ } }) | response`)
+const word = pick(
+  'to | be | and | that | not | not | deep | all | any | own | nested | a | include | length | lengthOf',
+)
+const property = pick(
+  'true | false | null | undefined | exist | empty | ok | success | json | accepted | postmanResponse | ture',
+)
 const method = pick(`equal | eq | eql | above | below | least | most | oneOf | a | an | include | contains | lengthOf
-  | length | property | property | status | header | within`)
+  | length | property | property | status | header | within | keys | key | jsonBody`)
 const call = fc.tuple(method, fc.array(value, { minLength: 1, maxLength: 3, size: 'max' }))
 const assertion = fc
   .tuple(
@@ -25,6 +29,27 @@ const assertion = fc
 const chain = fc
   .tuple(value, pick(" | , 'why'"), fc.array(assertion, { minLength: 1, maxLength: 2 }))
   .map(([subject, message, assertions]) => `expect(${subject}${message}).${assertions.join('.')}`)
+/** These hold too rarely among the others. */
+const ofKeysOrRange = fc
+  .oneof(
+    fc.tuple(
+      pick('({}) | ({ a: 1 }) | ({ a: 1, b: 2 }) | ({ a: 1, [Symbol.iterator]: 1 }) | [1] | new Map([["a", 1]])'),
+      pick('to | not | include | not.include | all | any | any.all | not.all | deep'),
+      pick(`keys('a') | keys('a', 'b') | keys(['b', 'a']) | key('b') | keys('a', 'a') | keys([]) | keys([, 'a'])
+        | keys(['a'], 'b') | keys({ a: 1 }) | keys(0)`),
+    ),
+    fc.tuple(
+      pick("0 | 1 | 3 | NaN | Infinity | '1' | [1]"),
+      pick('to | not | length'),
+      pick("within(1, 2) | within(0, 1, 'why') | within(2, 1) | within(NaN, 2) | within(1) | within(0, Infinity)"),
+    ),
+    fc.tuple(
+      pick('response | ({ code: 200 }) | new sdk.Response({ id: "r" })'),
+      pick('to | not'),
+      pick("status(200) | status(404) | status('OK') | header('A') | header('a', 'ab') | header('b') | ok | error"),
+    ),
+  )
+  .map(([subject, words, last]) => `expect(${subject}).${words}.${last}`)
 
 /** In a process of its own, because Vitest uses the same Chai. An outcome has the flags that later words would read. */
 const PROGRAM = `
@@ -59,6 +84,7 @@ function outcomes(mode: 'quick' | 'plain', texts: string[]): string[] {
 test('random chains have the verdicts, messages and flags of an unchanged Chai, also after plugins', async () => {
   const texts = [
     ...(await fc.sample(chain, { numRuns: 10_000, seed: 95 })),
+    ...(await fc.sample(ofKeysOrRange, { numRuns: 1500, seed: 114 })),
     'const one = expect({ a: 1 }); one.property("a"); one.equal(1)',
     'const one = expect(1); one.not; one.equal(2)',
     'expect(1).to.be.above.length',
