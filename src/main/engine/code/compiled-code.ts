@@ -29,9 +29,9 @@ type Bound = (share: unknown) => (this: object) => (...constants: unknown[]) => 
 
 /** What `eval` gets may start promises too. */
 const OF_PROMISES = ['await', 'then', 'Promise', 'eval', 'Function']
+const OF_USER = [WATCH, 'pm', 'console', 'require']
 /** Each use of a name through `with` calls the scope three times. So a script gets these as parameters, if it can. */
-const COMMON_NAMES =
-  `${WATCH} pm console require CryptoJS JSON Math Date Object Array String Number Boolean RegExp Error
+const COMMON_NAMES = `${OF_USER.join(' ')} CryptoJS JSON Math Date Object Array String Number Boolean RegExp Error
   Promise Buffer parseInt parseFloat isNaN encodeURIComponent atob btoa undefined`.split(/\s+/)
 const FRAME = /^\s+at (?:async )?(.+):(\d+):\d+\)?$/gm
 
@@ -115,8 +115,11 @@ function functionOf({ text, label }: CodePlace, isShared: boolean, constants: re
   const hasThis = uses.words.has('this') || uses.words.has('eval')
   try {
     const bound = compileFunction(source, [SHARE], { filename: label }) as Bound
+    const ofUser = names.flatMap((name, i) => (OF_USER.includes(name) ? [i] : []))
+    let values: unknown[] | undefined
     return (scope, global, share) => {
-      const values = names.map((name) => (scope as Record<string, unknown>)[name])
+      values ??= names.map((name) => (scope as Record<string, unknown>)[name])
+      for (const i of ofUser) values[i] = (scope as Record<string, unknown>)[names[i]!]
       const run = bound(share).call(scope)(...values)
       return run.call(hasThis ? global() : scope)
     }

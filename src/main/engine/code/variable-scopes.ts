@@ -328,10 +328,18 @@ function piecesOf(text: string, recurs: boolean): readonly string[] {
   return recurs && text.length <= KEPT.characters ? knownPieces(text) : text.split(IN_BRACES)
 }
 
+/** As Postman makes them. Its library takes several times as long to find their functions. */
+const COMMON_VALUES = new Map<string, () => string>([
+  ['$guid', () => randomUUID()],
+  ['$randomUUID', () => randomUUID()],
+  ['$timestamp', () => String(Math.round(Date.now() / 1000))],
+  ['$isoTimestamp', () => new Date().toISOString()],
+  ['$randomInt', () => String(Math.floor(Math.random() * 1001))],
+])
+
 /** Such as `$guid` or `$randomCity`. */
 function dynamicValue(name: string): string {
-  if (name === '$guid' || name === '$randomUUID') return randomUUID()
-  return sdk.Property.replaceSubstitutions(`{{${name}}}`, [] as never)
+  return COMMON_VALUES.get(name)?.() ?? sdk.Property.replaceSubstitutions(`{{${name}}}`, [] as never)
 }
 
 /** A forgotten `await` would otherwise be sent as `{}` or `[object Promise]`. */

@@ -123,7 +123,8 @@ export class StepRequests implements RequestSource {
 
   textFor(slot: number): string {
     const flight = this.#enter(slot)
-    if (flight.redirect !== null || flight.own !== null) return this.requestFor(slot).wire.toString('latin1')
+    const other = flight.redirect ?? flight.own
+    if (other !== null) return this.#textOfOther(flight, other)
     const step = this.#stepOf(flight)
     const { request } = step
     const text = request.source === undefined ? step.text : request.source.textFor(flight.n)
@@ -132,6 +133,16 @@ export class StepRequests implements RequestSource {
     flight.path = text.slice(pathAt, text.indexOf(' ', pathAt))
     const cookies = cookiesFor(flight, request)
     return cookies === '' ? text : withCookies(text, request, cookies)
+  }
+
+  /** For a redirect, or a request of code. */
+  #textOfOther(flight: Flight, other: CompiledRequest): string {
+    if (other.signer !== undefined || (flight.jar?.isEmpty === false && other.headers.some(([name]) => isCookie(name))))
+      return this.requestFor(flight.slot).wire.toString('latin1')
+    flight.request = other
+    flight.path = other.path
+    const [text, cookies] = [other.wire.toString('latin1'), cookiesFor(flight, other)]
+    return cookies === '' ? text : withCookies(text, other, cookies)
   }
 
   requestFor(slot: number): CompiledRequest {

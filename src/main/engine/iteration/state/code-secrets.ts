@@ -71,7 +71,7 @@ export class CodeSecrets {
     const kept = known ?? this.#add(name)
     kept.value = value
     kept.former = kept.present
-    kept.present = secrets ?? secretsIn(value!.slice(0, MAX_CHARACTERS))
+    kept.present = secrets ?? (() => secretsIn(value!.slice(0, MAX_CHARACTERS)))
     kept.kind = kind
     kept.change = ++this.#changes
     this.#all = null
