@@ -4,14 +4,20 @@ import { expect, test } from 'vitest'
 import { runCli } from '../support/cli.ts'
 import { folderWith } from '../support/script-project.ts'
 
-test('the process that first reads a script has no network, and that of its run has', async () => {
+test('a script has its folder while it is first read, and the network later, but never both', async () => {
   const folder = folderWith({
-    'a.js': `const hasNetwork = Function('return process')().permission.has('net')
-      console.log('init: ' + hasNetwork)
-      export default () => console.log('run: ' + hasNetwork)`,
+    'a.js': `const { permission } = Function('return process')()
+      const rights = () => 'folder ' + permission.has('fs.read', __ENV.FILE) + ', network ' + permission.has('net')
+      console.log('init: ' + rights())
+      export const setup = () => console.log('setup: ' + rights())
+      export default () => console.log('run: ' + rights())`,
   })
-  const { stderr } = await runCli(['run', join(folder, 'a.js'), '--allow-saturated'], { dataDir: folder })
-  expect(stderr).toMatch(/init: false[^]*run: true/)
+  const file = join(folder, 'a.js')
+  const { stderr } = await runCli(['run', file, '-e', `FILE=${file}`, '--allow-saturated'], { dataDir: folder })
+  expect(stderr).toContain('init: folder true, network false')
+  expect(stderr).toContain('setup: folder false, network true')
+  expect(stderr).toContain('run: folder false, network true')
+  expect(stderr).not.toContain('folder true, network true')
 })
 
 test.each([
