@@ -23,11 +23,12 @@ const FILES: Record<string, string[]> = {
     'engine/process/child-main.ts',
     '../shared/messages/en/script.ts',
     '../shared/task/thresholds/threshold-parser.ts',
+    // Tasks with Digest or NTLM share these with scripts. A file of their own would load `node:crypto` for every script.
+    'auth/digest-nonce.ts',
+    'auth/md4.ts',
   ],
   'command-parts': ['cli/program.ts', 'cli/commands/run.ts', 'ahead.ts', '../shared/results/manual-links.ts'],
   'app-parts': ['app/app.ts', 'cli/output/progress.ts'],
-  // Tasks with Digest or NTLM share these with scripts, and must not load the file for scripts.
-  'auth-parts': ['auth/digest-nonce.ts', 'auth/md4.ts'],
   [OWN_FILES]: [
     'engine/iteration/recorders/iteration-recorder.ts',
     'engine/iteration/socket-lane.ts',

@@ -159,6 +159,18 @@ test('the threads of a script do not load the compiler, and those of steps nothi
   expect(loadedWith('iteration-recorder-').join()).not.toContain('script-parts')
 })
 
+test.each([
+  ['', false],
+  ['export const login = { auth: "digest" }', true],
+])('with the line %j in a script, its thread has loaded the hashes of Node before the load: %s', async (line, is) => {
+  const script = join(folder.path, 'hashes.js')
+  // The script must not name the module, because that would load it.
+  const loaded = `Function('return process')().moduleLoadList.some((name) => /^NativeModule cry.to$/.test(name))`
+  writeFileSync(script, `${line}\nexport default () => console.log('loaded: ' + ${loaded})`)
+  const { stderr } = await runCli(['run', script, '--allow-saturated'], { dataDir: folder.path })
+  expect(stderr).toContain(`loaded: ${is}`)
+})
+
 test('RE2 is not in the files that every process and thread loads', () => {
   const files = readdirSync(CHUNKS).filter((file) =>
     readFileSync(join(CHUNKS, file), 'utf8').includes('RE2JSSyntaxException'),

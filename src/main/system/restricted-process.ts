@@ -99,7 +99,6 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
       // A heap limit for the process would override the limits that its threads are started with.
       threads ? '--allow-worker' : `--max-old-space-size=${heapMb}`,
       ...(inspector === true ? [ALLOW_INSPECTOR] : []),
-      '--no-warnings',
       // V8 refuses compiled code from a process with another start-up snapshot.
       ...snapshotFlags(),
     ]

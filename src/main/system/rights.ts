@@ -42,6 +42,8 @@ export function rights(readable: readonly string[], { addons = false, network = 
     ...[...paths].map((path) => `--allow-fs-read=${path}`),
     addons ? '--allow-addons' : '--no-addons',
     ...(network ? ALLOW_NET : []),
+    // Nobody reads Node's warnings about these flags, and a thread would open a stream to print them.
+    '--no-warnings',
   ]
 }
 

@@ -25,6 +25,8 @@ export async function preload(spec: Workload): Promise<void> {
     loadLane(chooseLane(example).lane),
     needsProbe(example) && loadLane('http2'),
     texts.some((text) => /\bntlm\b/.test(text)) && loadChallengeLane(),
+    // Web Crypto, Digest and the boundary of an upload.
+    imports(/crypto|digest|\bfile\(/) && import('node:crypto'),
     imports(/k6\/(?:ws\b|(?:experimental\/)?websockets)/) && import('./script-sockets.ts'),
     imports(/k6\/(?:net|experimental)\/grpc/) && import('./script-channels.ts'),
   ])
