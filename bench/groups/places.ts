@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { DESKTOP_TOOLS, haveTestTools } from '../../scripts/test-tools.mjs'
 import { CONNECTIONS, type Bench } from '../bench-context.ts'
 import { tablesOf } from '../cases.ts'
 import { ourEntrants } from '../k6/entrants.ts'
@@ -23,6 +24,7 @@ type Cost = Pick<TreeRun, 'cpuSeconds' | 'served' | 'noise'>
 
 /** The same run from the command, on a worker and in the desktop app. */
 export async function places(bench: Bench): Promise<Row[]> {
+  haveTestTools(DESKTOP_TOOLS)
   const redis = await startRedisOn(bench.cores.server, bench.folder)
   const echo = await startWebSocketEcho(bench.cores.server)
   const chosen = workloadsOf(bench.nginx, echo).filter(({ name }) => bench.options.workloads.includes(name))

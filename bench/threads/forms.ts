@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import type { Bench, Build } from '../bench-context.ts'
 import { inStampede, written, type Command } from '../k6/runs.ts'
 import { scriptText } from '../k6/workloads.ts'
+import { trusting } from '../targets/certificates.ts'
 import type { Work } from './cases.ts'
 
 /** The same load for a task and for a k6 script. */
@@ -33,12 +34,18 @@ export function onWorker(
   flags: readonly string[] = [],
 ): Command {
   // What a worker of an earlier run has left in Redis must not be taken for this one.
-  const script = `count=$1; shift; export STAMPEDE_NAMESPACE=bench-$$
+  const script = `count=$1; shift; export STAMPEDE_NAMESPACE=bench-$$ STAMPEDE_SECRET=secret-of-the-benchmark
     "\${@:1:count}" >/dev/null 2>&1 & worker=$!
     "\${@:count+1}"; code=$?
     kill $worker; wait $worker; exit $code`
   const cluster = ['--redis', redisUrl, '--allow-scripts']
-  const worker = [...build.command, 'worker', ...cluster, '--data-dir', join(build.dataFolder, 'worker')]
+  const worker = trusting(bench.nginx.root, [
+    ...build.command,
+    'worker',
+    ...cluster,
+    '--data-dir',
+    join(build.dataFolder, 'worker'),
+  ])
   const command = inStampede(bench, build, kind, file, [...flags, ...cluster, '--workers', '1', '--no-local-load'])
   return { ...command, argv: ['bash', '-c', script, 'bash', String(worker.length), ...worker, ...command.argv] }
 }
