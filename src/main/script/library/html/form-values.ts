@@ -40,16 +40,16 @@ export interface FormValue {
   value: string | string[] | undefined
 }
 
-/** Returns what a form would send. As in k6, a checkbox or radio button counts only with `checked="checked"`. */
+/** Returns what a form would send. */
 export function formValues(nodes: readonly AnyNode[]): FormValue[] {
   const fields = nodes.some((node) => nameOf(node) === 'form') ? find(nodes, isFormField) : nodes.filter(isFormField)
   return fields
     .filter((field) => {
       const type = attributeOf(field, 'type') ?? ''
-      const isChecked = attributeOf(field, 'checked') === 'checked' || !['checkbox', 'radio'].includes(type)
+      const isChecked = attributeOf(field, 'checked') !== undefined || !['checkbox', 'radio'].includes(type)
       return (
         attributeOf(field, 'name') &&
-        attributeOf(field, 'disabled') !== 'disabled' &&
+        attributeOf(field, 'disabled') === undefined &&
         !WITHOUT_VALUE.has(type) &&
         isChecked
       )

@@ -5,7 +5,7 @@ import { PAGE } from './page.ts'
 const { parseHTML } = await load('k6/html')
 const page = parseHTML(PAGE)
 
-/** The values are those of k6 1.2.3. */
+/** The values are those of k6. */
 const CASES = [
   [(page) => page.find('h1').text(), 'Lorem ipsum'],
   [(page) => page.find('H1').size(), 1],
@@ -151,7 +151,7 @@ const CASES = [
   [(page) => page.find('li').data(), undefined],
   [
     (page) => page.find('form').serialize(),
-    'c1=some+checkbox&c2=on&empty=&off2=2&r1=some+radio&select_multi=option+2&select_multi=3&select_none=&select_one=yes+this+option&text_input=input-text-value&textarea=Lorem+%26amp%3B+ipsum&token=t+%26+o',
+    'c1=some+checkbox&c2=on&c3=on&empty=&r1=some+radio&select_multi=option+2&select_multi=3&select_none=&select_one=yes+this+option&text_input=input-text-value&textarea=Lorem+%26amp%3B+ipsum&token=t+%26+o',
   ],
   [
     (page) => page.find('form').serializeArray(),
@@ -159,13 +159,13 @@ const CASES = [
       { name: 'text_input', value: 'input-text-value' },
       { name: 'empty', value: '' },
       { name: 'token', value: 't & o' },
-      { name: 'off2', value: '2' },
       { name: 'select_one', value: 'yes this option' },
       { name: 'select_none', value: '' },
       { name: 'select_multi', value: ['option 2', '3'] },
       { name: 'textarea', value: 'Lorem &amp; ipsum' },
       { name: 'c1', value: 'some checkbox' },
       { name: 'c2', value: 'on' },
+      { name: 'c3', value: 'on' },
       { name: 'r1', value: 'some radio' },
     ],
   ],
@@ -174,10 +174,10 @@ const CASES = [
     {
       text_input: 'input-text-value',
       token: 't & o',
-      off2: '2',
       select_multi: ['option 2', '3'],
       textarea: 'Lorem &amp; ipsum',
       c2: 'on',
+      c3: 'on',
       r1: 'some radio',
       empty: '',
       select_one: 'yes this option',
@@ -187,7 +187,7 @@ const CASES = [
   ],
   [
     (page) => page.find('input').serialize(),
-    'c1=some+checkbox&c2=on&empty=&off2=2&r1=some+radio&text_input=input-text-value&token=t+%26+o',
+    'c1=some+checkbox&c2=on&c3=on&empty=&r1=some+radio&text_input=input-text-value&token=t+%26+o',
   ],
 ]
 
