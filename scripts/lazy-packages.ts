@@ -26,9 +26,6 @@ const DEFERRED_IN_POSTMAN: Record<string, string[]> = {
   'superstring/dynamic-variables.js': ['@faker-js/faker/locale/en'],
 }
 
-/** Every task loads this module, and only one with code needs its parser. It is shared with the screens, which cannot `require`. */
-const PARSER = { of: /[\\/]parsed-code\.ts$/, imported: /^import \{ parse\b.* from ["']acorn["'];?$/m }
-
 const ES_PACKAGE = /[\\/]node_modules[\\/]entities[\\/]/
 const IN_POSTMAN = /\/node_modules\/postman-collection\/lib\/(.*)$/
 const LOADING = /createRequire\(import\.meta\.url\)\((?:["']([^"']+)["']\))?/g
@@ -53,9 +50,8 @@ export function lazyPackages(): Plugin {
       handler: (id) => (id === STAND_IN ? STAND_IN_CODE : loaderOf(id)),
     },
     transform: {
-      filter: { id: [/[\\/](src[\\/]main|postman-collection[\\/]lib)[\\/]/, PARSER.of], code: /[rR]equire\(|acorn/ },
+      filter: { id: /[\\/](src[\\/]main|postman-collection[\\/]lib)[\\/]/, code: /[rR]equire\(/ },
       async handler(code, id) {
-        if (PARSER.of.test(id)) return { code: await withLazyParser(this, code, id), map: null }
         const inPostman = IN_POSTMAN.exec(id.replaceAll('\\', '/'))?.[1]
         const changed = await (inPostman === undefined ? inSource(this, code, id) : deferred(this, code, id, inPostman))
         return changed === code ? null : { code: changed, map: null }
@@ -83,13 +79,6 @@ async function inSource(bundler: Rolldown.PluginContext, code: string, id: strin
     bundler.emitFile({ type: 'chunk', id: resolve(dirname(id), name), fileName, preserveSignature: 'strict' })
     return call.replace('.ts', '.js')
   })
-}
-
-async function withLazyParser(bundler: Rolldown.PluginContext, code: string, id: string): Promise<string> {
-  if (!PARSER.imported.test(code)) throw new Error(`${id} does not import parse from acorn`)
-  const parser = `createRequire(import.meta.url)('${await emitPackage(bundler, 'acorn', id)}').load()`
-  const lazy = `import { createRequire } from 'node:module'; let acorn; const parse = (...given) => (acorn ??= ${parser}).parse(...given);`
-  return code.replace(PARSER.imported, lazy)
 }
 
 /** Throws if a new version of the library requires a package in another way. */

@@ -179,17 +179,12 @@ test('RE2 is not in the files that every process and thread loads', () => {
   expect(files.filter((file) => file.includes('-parts-'))).toEqual([])
 })
 
-test('every thread and process of a task starts without the schemas and the parser of code', () => {
+test('every thread and process of a task starts without the schemas', () => {
   const textOf = (name: RegExp): string =>
     readdirSync(CHUNKS)
       .filter((file) => name.test(file))
       .map((file) => readFileSync(join(CHUNKS, file), 'utf8'))
       .join()
-  for (const [mark, home] of [
-    ['$ZodType', /^command-parts-/],
-    ['Unsyntactic', /^package-acorn/],
-  ] as const) {
-    expect(textOf(home).includes(mark), mark).toBe(true)
-    expect(textOf(/^(engine|process|user)-parts-/).includes(mark), mark).toBe(false)
-  }
+  expect(textOf(/^command-parts-/).includes('$ZodType')).toBe(true)
+  expect(textOf(/^(engine|process|user)-parts-/).includes('$ZodType')).toBe(false)
 })

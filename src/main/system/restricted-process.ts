@@ -99,8 +99,6 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
       // A heap limit for the process would override the limits that its threads are started with.
       threads ? '--allow-worker' : `--max-old-space-size=${heapMb}`,
       ...(inspector === true ? [ALLOW_INSPECTOR] : []),
-      // V8 refuses compiled code from a process with another start-up snapshot.
-      ...snapshotFlags(),
     ]
     const logs = currentLogPipes()
     this.#child = spawn(process.execPath, [...flags, fileURLToPath(entry)], {
@@ -146,14 +144,6 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
   kill(): void {
     this.#child.kill('SIGKILL')
   }
-}
-
-/** The path is absolute, because the child process runs in a different folder. */
-function snapshotFlags(): string[] {
-  const flag = '--snapshot-blob='
-  return process.execArgv
-    .filter((one) => one.startsWith(flag))
-    .map((one) => flag + absolutePath(one.slice(flag.length)))
 }
 
 function passedOn(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
