@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 
 const SOURCE = new URL('../../../src/main/system/young-generation.ts', import.meta.url)
 
-test('the young generation takes 4 MB without a collection once it has grown, and V8 still accepts cached code', () => {
+test('the young generation takes 6 MB without a collection once it has grown, and V8 still accepts cached code', () => {
   // The types are removed here, because Node's converter would fill the young generation of the other process.
   const code = stripTypeScriptTypes(readFileSync(SOURCE, 'utf8'))
   const program = `${code}
@@ -13,7 +13,7 @@ test('the young generation takes 4 MB without a collection once it has grown, an
     const [tag, profiler] = [cachedDataVersionTag(), new GCProfiler()]
     growYoungGeneration()
     profiler.start()
-    Array.from({ length: 40 }, () => new Array(12_000))
+    Array.from({ length: 60 }, () => new Array(12_000))
     console.log(JSON.stringify([profiler.stop().statistics.length, cachedDataVersionTag() === tag]))`
   const printed = execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' })
   expect(JSON.parse(printed)).toEqual([0, true])
