@@ -34,8 +34,9 @@ export interface BarePlan extends BareIteration {
 
 const plan = JSON.parse(process.argv[2]!) as BarePlan
 const { protocol, hostname: host, port, pathname } = new URL(plan.url)
+// The same offer as Stampede's: without `DEFAULT`, the machine's openssl.cnf chooses the key exchange.
 const ciphers = `TLS_AES_128_GCM_SHA256:${tls.DEFAULT_CIPHERS}`
-const secureContext = tls.createSecureContext({ ca: readFileSync(plan.root), ciphers })
+const secureContext = tls.createSecureContext({ ca: readFileSync(plan.root), ciphers, ecdhCurve: 'DEFAULT' })
 const buffer = Buffer.allocUnsafeSlow(65_536)
 const counts = { done: 0, failed: 0 }
 const lags: number[] = []
