@@ -65,9 +65,10 @@ export type FindTags = (page: string, visit: (tag: FoundTag) => boolean) => void
 export function tagFinder(names?: readonly string[], rawTexts: readonly string[] = RAW_TEXTS): FindTags {
   const wanted = names === undefined ? null : new Set(names)
   const raw = new Set(rawTexts)
-  const stops = wanted === null ? '[a-z]' : `(?:${[...wanted.union(raw)].join('|')})[${SPACE}/>]`
+  const stops = wanted === null ? '[a-z]|/svg' : `(?:${[...wanted.union(raw)].join('|')}|/?svg)[${SPACE}/>]`
   const skipped = new RegExp(`[^<]*(?:<(?!${stops})${USUAL_TAG}[^<]*){0,200}`, 'iy')
   return (page, visit) => {
+    let svgs = 0
     for (let at = 0; at !== UNFINISHED;) {
       skipped.lastIndex = at
       skipped.test(page)
@@ -80,7 +81,11 @@ export function tagFinder(names?: readonly string[], rawTexts: readonly string[]
       const tag = new FoundTag(page, at)
       if (tag.end === UNFINISHED) return
       if ((wanted?.has(tag.name) ?? !tag.name.startsWith('/')) && !visit(tag)) return
-      at = raw.has(tag.name) ? endOfRawText(page, tag.end, tag.name) : tag.end
+      if (tag.name === 'svg' && !tag.selfClosing) svgs++
+      else if (tag.name === '/svg' && svgs > 0) svgs--
+      // Only in SVG does a tag such as `<title/>` end its element.
+      const hasRawText = raw.has(tag.name) && !(svgs > 0 && tag.selfClosing)
+      at = hasRawText ? endOfRawText(page, tag.end, tag.name) : tag.end
     }
   }
 }

@@ -21,6 +21,14 @@ describe('htmlValues', () => {
     ['nothing from other attributes', `<div title='<input name="a" value="1">'><input name="a" value="2">`, ['2']],
     ['nothing from other tags', '<inputs name="a" value="1"><meta name="a" content="1"><input id="a" value="1">', []],
     ['nothing from a tag that is not closed', '<input name="a" value="1', []],
+    ['a field after empty elements of an icon', '<svg><title/><style/><path/></svg><input name=a value=1>', ['1']],
+    ['nothing from a title outside of SVG', '<svg/><svg></svg><title/><input name=a value=1></title>', []],
+    [
+      'nothing from a template',
+      '<template><template></template><input name=a value=x></template><input name=a value=1>',
+      ['1'],
+    ],
+    ['a field that is only in a template', '</template><template><input name=a value=1></template>', ['1']],
     ['signs that are no tags', '1 < 2 <3 <><input name="a" value="1">', ['1']],
   ])('reads %s', (_, html, values) => {
     expect(inputs(html)).toEqual(values)
