@@ -137,11 +137,11 @@ export class StepRequests implements RequestSource {
 
   /** For a redirect, or a request of code. */
   #textOfOther(flight: Flight, other: CompiledRequest): string {
-    if (other.signer !== undefined || (flight.jar?.isEmpty === false && other.headers.some(([name]) => isCookie(name))))
-      return this.requestFor(flight.slot).wire.toString('latin1')
     flight.request = other
     flight.path = other.path
-    const [text, cookies] = [other.wire.toString('latin1'), cookiesFor(flight, other)]
+    const signed = other.signer?.headersFor(other, flight.n)
+    const wire = signed === undefined ? other.wire : wireOf(other.method, other.path, signed, other.body)
+    const [text, cookies] = [wire.toString('latin1'), cookiesFor(flight, other)]
     return cookies === '' ? text : withCookies(text, other, cookies)
   }
 
@@ -260,8 +260,10 @@ function withCookies(text: string, request: CompiledRequest, cookies: string): s
 }
 
 function headersWith(headers: CompiledRequest['headers'], cookies: string): CompiledRequest['headers'] {
-  if (!headers.some(([name]) => isCookie(name))) return [...headers, ['Cookie', cookies]]
-  return headers.map(([name, value]) => [name, isCookie(name) ? `${value}; ${cookies}` : value])
+  const at = headers.findIndex(([name]) => isCookie(name))
+  if (at < 0) return [...headers, ['Cookie', cookies]]
+  const [name, value] = headers[at]!
+  return headers.with(at, [name, `${value}; ${cookies}`])
 }
 
 function isCookie(name: string): boolean {

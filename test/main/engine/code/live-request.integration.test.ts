@@ -381,6 +381,25 @@ test.each([
   else expect([failure, headerOf(wire, 'cookie')]).toEqual([null, wanted])
 })
 
+describe('a cookie that is not UTF-8 keeps its bytes', async () => {
+  const head = 'HTTP/1.1 302 Found\r\nLocation: /to\r\nSet-Cookie: s=\xe9\xff\r\nContent-Length: 0\r\n\r\n'
+  const site = await startRawServer((path) => (path === '/from' ? Buffer.from(head, 'latin1') : responseOf('{}')))
+  afterAll(() => site.close())
+  const aws = { type: 'aws', accessKeyId: 'a', secretAccessKey: 'b', region: 'eu-west-1', service: 's3' }
+
+  test.each([
+    ['alone', {}, {}, 's=\xe9\xff'],
+    ['after a written one', { headers: { cookie: 'a=b' } }, {}, 'a=b; s=\xe9\xff'],
+    ['in a signed request', {}, { auth: aws }, 's=\xe9\xff'],
+  ])('%s, in a redirect, a request of code and an ordinary one', async (_, request, task, cookie) => {
+    site.requests.length = 0
+    const step = (path: string, before?: string) => ({ request: { url: site.url + path, ...request }, before })
+    const steps = [step('/from'), step('/coded', "pm.request.headers.add({ key: 'x', value: 'y' })"), step('/usual')]
+    await runCode({ steps, transport: { follow: true }, ...task })
+    expect(site.requests.slice(1).map((wire) => headerOf(wire, 'cookie'))).toEqual([cookie, cookie, cookie])
+  })
+})
+
 describe('the snippets of the editor', () => {
   const all = ['shared', 'before', 'after'].flatMap((field) =>
     snippetsFor(field, server.url).map(({ name, text }) => [name, field, text]),
