@@ -13,6 +13,8 @@ const AMPERSAND = 0x26
 const GREATER_THAN = 0x3e
 /** Each paragraph opens all earlier `<b>` and the like again that were left open, which can square the size of a page. */
 const MAX_REOPENED = 100_000
+/** Leaves room for a body, a row, a cell and its content. What does not fit into its cell would move before the table. */
+const MAX_TABLE_DEPTH = MAX_PAGE_DEPTH - 4
 
 /** In the body, the end tag of the innermost open element does nothing but close it, if it is one of these. */
 const SIMPLY_CLOSED = idsOf(
@@ -44,7 +46,8 @@ export class TreeBuilder extends Parser<Htmlparser2TreeAdapterMap> {
 
   /** At the greatest depth, an element is put beside the innermost one instead of into it, as in a browser. */
   override onStartTag(token: Token.TagToken): void {
-    if (this.openElements.stackTop + 1 >= MAX_PAGE_DEPTH) this.#closeInnermost()
+    const depth = token.tagID === html.TAG_ID.TABLE ? MAX_TABLE_DEPTH : MAX_PAGE_DEPTH
+    if (this.openElements.stackTop + 1 >= depth) this.#closeInnermost(depth)
     super.onStartTag(token)
   }
 
@@ -105,9 +108,9 @@ export class TreeBuilder extends Parser<Htmlparser2TreeAdapterMap> {
   }
 
   /** Uses end tags, so that the state of tables and lists of options stays right. One start tag can open several elements. */
-  #closeInnermost(): void {
+  #closeInnermost(depth: number): void {
     const { openElements } = this
-    for (let left = openElements.stackTop + 2 - MAX_PAGE_DEPTH; left > 0; left--) {
+    for (let left = openElements.stackTop + 2 - depth; left > 0; left--) {
       const tagName = (openElements.current as Element).name.toLowerCase()
       const tagID = html.getTagID(tagName)
       this.onEndTag({

@@ -23,6 +23,18 @@ test('nesting stops at 512 levels, and deeper elements are still found', () => {
   expect(found?.values).toEqual(['1'])
 })
 
+test('the fields in the cells of a table keep their order at any depth', () => {
+  const table = '<table><caption><input id=a></caption><td><input id=b><td><p><input id=c></table><input id=d>'
+  for (let depth = 504; depth < 514; depth++) {
+    const body = Buffer.from('<div>'.repeat(depth) + table)
+    // The first selector is answered without the tree.
+    const found = ['input', 'body input'].map((one) =>
+      cssQuery(one, 'id')({ body, hasHtmlType: true })?.values.join(''),
+    )
+    expect(found, `at ${depth}`).toEqual(['abcd', 'abcd'])
+  }
+})
+
 test('no kind of element gets around the limit', () => {
   const mixed = ['<table><td>', '<svg><foreignObject>', '<math><mi>', '<ul><li>', '<b><p><i>', '<select><option><div>']
   const pieces = [...Object.values(html.TAG_NAMES).map((name) => `<${name}>`), ...mixed, '\0<span>']
