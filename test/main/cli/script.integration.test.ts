@@ -55,15 +55,24 @@ describe('stampede run script.js', () => {
   })
 
   test.each([
-    ['vus: 2,', [], {}, true],
-    ['', ['--vus', '2'], {}, true],
-    ['', [], { K6_VUS: '2' }, true],
-    ['', ['--vus', '2', '-i', '2'], {}, false],
-  ])('says whether scenarios run that k6 would replace: %s %j %j', async (vus, flags, env, warns) => {
+    ['vus: 2,', [], {}, 1, 'vus: No effect beside the scenarios'],
+    ['', [], { K6_VUS: '2' }, 1, 'K6_VUS: No effect beside the scenarios'],
+    ['', ['--vus', '2'], {}, 2, "--vus: This changes the load of the script's scenario"],
+    ['', ['--vus', '2', '-i', '2'], {}, 2, undefined],
+  ])('says what a number of users does beside a scenario: %s %j %j', async (vus, flags, env, users, warning) => {
     const script = `export const options = { ${vus} scenarios: { a: { executor: 'shared-iterations', iterations: 2 } } }
       export default () => {}`
     const { stdout, stderr } = await run(script, [...flags, '--explain'], env)
-    expect((stdout + stderr).includes('k6 would replace'), stdout + stderr).toBe(warns)
+    expect(stdout).toContain(`load:\n  users: ${users}\n`)
+    expect(/warning: (.*?)\. k6 would/.exec(stdout + stderr)?.[1], stdout + stderr).toBe(warning)
+  })
+
+  test('refuses --vus beside several scenarios', async () => {
+    const script = `const one = { executor: 'shared-iterations' }
+      export const options = { scenarios: { a: one, b: one } }
+      export default () => {}`
+    const { stderr } = await run(script, ['--vus', '2'])
+    expect(stderr).toMatch(/Nothing was sent.*choose one with --scenario/s)
   })
 
   test('passes what setup() returns to the iterations as JSON, also a response', async () => {

@@ -119,9 +119,8 @@ function applyFlags(
   // Flags take precedence over variables such as K6_DURATION.
   const variables = isOnce || chosen.flags !== flags ? {} : environment
   const replaced = withLoadOf(withLoadVariables(chosen.flags, chosen.options, variables), chosen.options)
-  const hasUsers = [all['vus'], variables['K6_VUS'], flags.user, flags.users, flags.connections].some(isSet)
-  const runsScenarios = isSet(all['scenarios']) && replaced.load === null && !isSet(task.load ?? task['scenarios'])
-  if (hasUsers && runsScenarios) notes.push(problem('vus', msg('start.vusBesideScenarios')))
+  if (isSet(all['scenarios']) && replaced.load === null && !isSet(task.load ?? task['scenarios']))
+    notes.push(...usersBesideScenarios(flags, variables, all))
   const flagged = withFlaggedOptions(chosen.options, replaced, flags.tag)
   const options = flags.summaryExport === undefined ? flagged : withSummaryMetrics(flagged)
   for (const feature of (settings['features'] ?? []) as string[])
@@ -129,6 +128,14 @@ function applyFlags(
       options['tags'] = { ...Object(written['tags']), ...Object(options['tags']) } as Fields
     else notes.push(problem(feature, msg('start.k6Feature')))
   return { ...replaced, options }
+}
+
+/** A flag changes the load of a single scenario. That of several is refused later, as for a task file. */
+function usersBesideScenarios(flags: RunFlags, env: NodeJS.ProcessEnv, { vus }: Fields): Problem[] {
+  if (isSet(flags.users ?? flags.connections ?? flags.user))
+    return [problem(flags.users === undefined ? '--vus' : '--users', msg('start.vusForScenario'))]
+  const place = isSet(env['K6_VUS']) ? 'K6_VUS' : isSet(vus) ? 'vus' : null
+  return place === null ? [] : [problem(place, msg('start.vusBesideScenarios'))]
 }
 
 /** Tools that read `--summary-export` expect the request metrics of k6. Empty thresholds have them measured. */

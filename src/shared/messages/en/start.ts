@@ -147,7 +147,9 @@ export const start = {
   'start.measureRamp': 'Remove the threshold, or measure the ramp too.',
   'start.thresholdOfOther': 'This threshold is left out, because its scenario does not run.',
   'start.vusBesideScenarios':
-    'The scenarios of the script run. k6 would replace them by one iteration of the default function for each user.',
+    'No effect beside the scenarios. k6 would replace them by one iteration of the default function for each user.',
+  'start.vusForScenario':
+    "This changes the load of the script's scenario. k6 would replace that by one iteration of the default function for each user.",
   'start.k6Feature': 'This experimental feature of k6 has no effect here.',
 
   // Why a flag has no effect. Each text follows the names of the flags.

@@ -133,7 +133,8 @@ export const start: Record<keyof typeof english, string> = {
   'start.thresholdOfLogin': '用户在爬升期间登录，而爬升不计入结果，因此 {expression} 不会有任何数值。',
   'start.measureRamp': '请删除该阈值，或把爬升也计入结果。',
   'start.thresholdOfOther': '此通过标准所属的场景不运行，因此被略去。',
-  'start.vusBesideScenarios': '将运行脚本中的场景。k6 则会替换这些场景，让每个用户执行一次默认函数。',
+  'start.vusBesideScenarios': '脚本有场景时不起作用。k6 则会替换这些场景，让每个用户执行一次默认函数。',
+  'start.vusForScenario': '这会改变脚本中场景的负载。k6 则会替换该场景，让每个用户执行一次默认函数。',
   'start.k6Feature': 'k6 的这项实验功能在此无效。',
 
   'flags.without': '没有 {other} 时不起作用。',
