@@ -83,7 +83,12 @@ async function main(argv: string[]): Promise<void> {
     throw new Error(`There is no page "${unknown}". Known: ${Object.keys(PUBLISHED).join(', ')}.`)
   for (const name of names) {
     const { title, args } = PUBLISHED[name]!
-    await writePage(inRepository('docs', 'internals', `${name}.md`), title, args.match(/\S+/g) ?? [], args === '')
+    await writePage(
+      inRepository('docs', 'internals', `${name}.md`),
+      title,
+      args.match(/\S+/g) ?? [],
+      name === 'benchmarks',
+    )
   }
 }
 

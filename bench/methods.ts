@@ -1,5 +1,5 @@
 import { LOUD } from './noise.ts'
-import { secondsOf, type GroupName, type Options, type WorkloadName } from './options.ts'
+import { chosenCases, secondsOf, type GroupName, type Options, type WorkloadName } from './options.ts'
 import { MOST_CONNECTIONS } from './targets/nginx.ts'
 
 export const TITLES: Record<GroupName, string> = {
@@ -40,6 +40,7 @@ export const METHOD = [
   '',
   '- "script" is a k6 script in Stampede, "k6" the same file in k6, and "task" the same requests as a task file. Below 1 ×,',
   '  Stampede needs less. Scripts parse the whole page or list; tasks extract only the value that they need.',
+  '- "bare Node" only sends and reads. It measures nothing and checks no name in a certificate, so it shows the least that Node needs.',
   '- CPU is the user and system time of all processes of the client, divided by the number of requests that the *server* counted.',
   '- The *whole run* lasts from launch to exit, with compiled code from an earlier run. The *steady state* begins 40 % of the',
   '  duration after the first request, and ends half a second before the load does.',
@@ -50,6 +51,7 @@ export const METHOD = [
   '- A run gives no result if a request or check fails, or if the server counts over 1 % more or fewer requests than the tool.',
   '',
   'The benchmarks need Linux, nginx, wrk and k6. On Debian as root they install these, k6 with micromamba from conda-forge.',
+  'That k6 can be old; the variable `K6` names another.',
   '`npm run bench -- --help` lists all groups and flags.',
 ]
 
@@ -60,7 +62,7 @@ const WORKLOADS: Partial<Record<WorkloadName, string>> = {
   large: '50 users for 8 s | gets 1 MB in chunks, and does not read it. `discardResponseBodies` is not set',
   kept: '50 users for 8 s | as `large`, but passes the response to a function. Stampede then cannot tell that the body stays unread',
   handshakes:
-    '50 users for 8 s | opens a connection with a full TLS 1.3 handshake, and gets 100 bytes. Each tool offers its default key exchange',
+    '50 users for 8 s | opens a connection with a full TLS 1.3 handshake, and gets 100 bytes. Stampede and k6 2 both offer a post-quantum key',
   shop: '50 users for 8 s | a visit',
   http2: '50 users for 8 s | a visit over HTTP/2',
   websocket:
@@ -69,8 +71,6 @@ const WORKLOADS: Partial<Record<WorkloadName, string>> = {
   laptop:
     '300 users for 15 s | as `thinking`, with as many threads as the measured build starts on eight cores. They share the one core; k6 is unchanged',
   crowd: '2,000 users for 30 s | a visit over HTTP/2, then a pause of 4 to 8 s. The users begin within 6 s',
-  x25519:
-    '50 users for 8 s | as `handshakes`, but Stampede offers the key exchange of k6, without the post-quantum key',
   resumed: '50 users for 8 s | as `handshakes`, but Stampede resumes its TLS sessions',
 }
 
@@ -111,7 +111,11 @@ export const NOTES: Partial<Record<GroupName, (options: Options) => string[]>> =
   ],
   code: (options) => [
     `Postman collections with 50 users for ${secondsOf(options, 10, 4)} s, and the same work as a k6 script in k6, with its own HMAC and checks.`,
-    'Where each parsed response goes to `console.log`, the output is discarded; Stampede prints only some of the lines, and k6 all.',
+    ...(chosenCases(options, 'code').some((name) => name.endsWith('-log'))
+      ? [
+          'Where each parsed response goes to `console.log`, the output is discarded; Stampede prints only some of the lines, and k6 all.',
+        ]
+      : []),
   ],
   held: () => [
     'Each connection gets a JSON message of 100 bytes every 5 s, without TLS, and no tool reads its content. The connections',

@@ -30,8 +30,9 @@ export const GROUPS = [
 ] as const
 export type GroupName = (typeof GROUPS)[number]
 
-/** With {@link USUAL_WORKLOADS}, these measure the figures of the README. */
-const USUAL_GROUPS: readonly GroupName[] = ['k6', 'pace', 'stall']
+/** With {@link USUAL_WORKLOADS} and {@link USUAL_CASES}, these measure the figures of the README. */
+const USUAL_GROUPS: readonly GroupName[] = ['k6', 'pace', 'stall', 'code']
+const USUAL_CASES = 'signed,shop'
 
 /** These groups run parts of the product from its sources, so `--electron` cannot apply to them. */
 const GROUPS_OF_SOURCES: readonly GroupName[] = ['idle', 'record', 'overhead', 'fleet', 'lanes']
@@ -44,7 +45,6 @@ export const WORKLOADS = [
   'shop',
   'websocket',
   'laptop',
-  'x25519',
   'resumed',
   'bundle',
   'scenarios',
@@ -87,7 +87,7 @@ export interface Options {
   minutes: number | null
   /** Also measures further tools, and installs those that Debian has. */
   peers: boolean
-  /** The group `k6` also measures a bare Node program, which shows the least that a workload can cost on Node. */
+  /** The groups `k6` and `code` also measure a bare Node program, which shows the least that a workload can cost on Node. */
   bare: boolean
   /** Another built checkout, which the groups that compare tools or builds measure in the same rounds. */
   against: string | null
@@ -101,13 +101,13 @@ export interface Options {
 
 export const HELP = `npm run bench -- [groups] [flags]
   groups    ${GROUPS.join(' ')}  or all
-            (default: ${USUAL_GROUPS.join(' ')}, the figures of the README, in about 20 minutes)
+            (default: ${USUAL_GROUPS.join(' ')}, the figures of the README, in about 25 minutes)
   --quick   short rounds, to see that everything works
   --rounds N  rounds per measurement
   --long    memory over 10 minutes
   --minutes N  length of the runs of the groups long (default 6) and held (default 3)
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
-  --bare    the group k6 also measures a Node program that only sends and reads
+  --bare    the groups k6 and code also measure a Node program that only sends and reads
   --against DIR  the groups k6, users, small, threads, code, cpu, long and release also measure another built checkout, in the same rounds
   --electron  runs Stampede on Electron's Node; not for ${GROUPS_OF_SOURCES.join(', ')}
   --out F   where the tables go (default: .bench/benchmarks.md)
@@ -171,7 +171,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     publish: values.publish ?? null,
     workloads: namesIn('workload', WORKLOADS, values.workloads) ?? [...USUAL_WORKLOADS],
     forms: namesIn('form', FORMS, values.forms) ?? [...FORMS],
-    cases: parseCases(values.cases, groups),
+    cases: parseCases(values.cases ?? (positionals.length === 0 ? USUAL_CASES : undefined), groups),
     seconds: countOf('seconds', values.seconds),
     users: values.users.split(',').map((count) => countOf('users', count)!),
     help: values.help === true,

@@ -5,10 +5,10 @@ import type { Row } from './row.ts'
 
 /** The pages in docs/internals that `--publish` writes, each with the arguments that measure it. */
 export const PUBLISHED: Record<string, { title: string; args: string }> = {
-  benchmarks: { title: 'Benchmarks', args: '' },
+  benchmarks: { title: 'Benchmarks', args: '--bare' },
   'benchmarks-workloads': {
-    title: 'WebSockets, code and small runs',
-    args: 'k6 small code --workloads kept,shop,websocket,bundle,scenarios --cases requests,signed,shop,shop-log --seconds 8',
+    title: 'WebSockets and small runs',
+    args: 'k6 small --workloads kept,shop,websocket,bundle,scenarios --cases requests',
   },
   'benchmarks-users': { title: 'Many users and held connections', args: 'users held --users 15000 --seconds 6' },
   'benchmarks-electron': {

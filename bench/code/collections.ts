@@ -1,4 +1,5 @@
 import { scriptText } from '../k6/workloads.ts'
+import type { BareIteration } from '../peers/bare-node.ts'
 import { ARTICLES } from '../targets/shop-files.ts'
 
 /** Postman collections with scripts, and the same work in k6, with its own HMAC and checks, which are written in Go. */
@@ -6,6 +7,8 @@ export interface CodeWork {
   title: string
   collection: object
   script: (options: object) => string
+  /** For the bare Node program, if it knows this work. */
+  bare?: BareIteration
 }
 
 const SECRET = 'only-for-this-benchmark'
@@ -48,6 +51,7 @@ pm.collectionVariables.set('token', answer.token)`,
     title: titleOf('a signed request', logs),
     collection: collectionOf({ base: url, secret: SECRET, token: 'none' }, [order]),
     script: (options) => scriptText(code, options, `import { hmac } from 'k6/crypto'\nlet token = 'none'`),
+    bare: { kind: 'signed', url },
   }
 }
 

@@ -3,7 +3,17 @@ import { installPackages } from '../../test/peers/programs.ts'
 import { CONNECTIONS, inRepository, type Bench } from '../bench-context.ts'
 import { tablesOf } from '../cases.ts'
 import { shop, signed, type CodeWork } from '../code/collections.ts'
-import { checkedRun, inK6, inStampede, race, written, type Command, type TreeRun } from '../k6/runs.ts'
+import {
+  checkedRun,
+  commandRows,
+  inBareNode,
+  inK6,
+  inStampede,
+  race,
+  written,
+  type Command,
+  type TreeRun,
+} from '../k6/runs.ts'
 import { COSTS, PERIODS } from '../k6/workload-rows.ts'
 import { chosenCases, secondsOf } from '../options.ts'
 import { formatFigure } from '../report.ts'
@@ -47,9 +57,16 @@ async function besideK6(bench: Bench, work: CodeWork, seconds: number): Promise<
   // Fills the code cache of each build.
   for (const command of inBuilds(['--users', '2', '-n', '2'])) await checkedRun(bench, command, { server })
   const script = written(bench, 'work.js', work.script({ vus: CONNECTIONS, duration: `${seconds}s` }))
-  const commands = [...inBuilds(loadOf(CONNECTIONS, seconds)), inK6(bench, script)]
+  const load = { closes: false, users: CONNECTIONS, seconds, iterations: 1 }
+  const bare = bench.options.bare && work.bare ? [inBareNode(bench, { ...work.bare, ...load })] : []
+  const commands = [...inBuilds(loadOf(CONNECTIONS, seconds)), ...bare, inK6(bench, script)]
   const rounds = await race(bench, commands.map(withoutLog), { server, seconds })
-  return (['whole', 'steady'] as const).flatMap((period) => builds.map((_, i) => ratioRow(commands, rounds, i, period)))
+  return [
+    ...(['whole', 'steady'] as const).flatMap((period) =>
+      commands.slice(0, -1).map((_, i) => ratioRow(commands, rounds, i, period)),
+    ),
+    ...commandRows(commands, rounds)('memory of all processes', 'MB', ({ peak }) => peak.mb),
+  ]
 }
 
 /** newman has no duration. It ends with an error if a test fails. */

@@ -73,13 +73,6 @@ export function workloadsOf(nginx: Nginx, echo: Echo & Counted): Workload[] {
     },
     {
       ...unkept,
-      name: 'x25519',
-      title: 'the same with the key exchange of k6',
-      iteration: get(`${tlsUrl}/new-session`),
-      flags: [...unkept.flags, '--key-exchange', 'X25519:P-256:P-384:P-521'],
-    },
-    {
-      ...unkept,
       name: 'resumed',
       title: 'new TLS connections, which only Stampede resumes',
       iteration: get(`${tlsUrl}/new-connection`),

@@ -1,5 +1,6 @@
 // The least that a workload costs on Node: sockets, TLS, gzip and JSON, and nothing else. It measures nothing, keeps no
 // body that it does not read, and looks only at the framing of a response. Its argument is a `BarePlan` as JSON.
+import { createHmac } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import http2 from 'node:http2'
@@ -9,8 +10,8 @@ import tls from 'node:tls'
 import { gunzipSync } from 'node:zlib'
 
 export interface BareIteration {
-  /** `get` ignores the body, and `text` decodes it. `browse` is the user of `crowd-files.ts`, and reports its lag. */
-  kind: 'get' | 'text' | 'visit' | 'browse'
+  /** `get` ignores the body, and `text` decodes it. `signed` is the collection of that name. `browse` is the user of `crowd-files.ts`, and reports its lag. */
+  kind: 'get' | 'text' | 'visit' | 'signed' | 'browse'
   url: string
   /** Pauses for 1 to 3 s after each iteration. */
   thinks?: boolean
@@ -152,10 +153,21 @@ async function visit(client: Client | Http2Client): Promise<void> {
   await client.send('POST', '/orders', fields, JSON.stringify({ id: items.at(-1)!.id }))
 }
 
+/** Returns the token for the next request. */
+async function signed(client: Client | Http2Client, previous: string): Promise<string> {
+  const time = Date.now()
+  const body = `{"previous":"${previous}","lines":[{"sku":"tea-1","count":2},{"sku":"cup-4","count":1}]}`
+  const signature = createHmac('sha256', 'secret').update(`POST\n/login\n${time}\n${body}`).digest('base64')
+  const fields = `Content-Type: application/json\r\nX-Time: ${time}\r\nX-Signature: ${signature}\r\n`
+  return (JSON.parse((await client.send('POST', '/login', fields, body)).toString()) as { token: string }).token
+}
+
 async function user(until: number): Promise<void> {
   const client = plan.http2 === true ? new Http2Client() : new Client()
+  let token = 'none'
   for (let done = 0; done < plan.iterations || performance.now() < until; done++) {
     if (plan.kind === 'visit') await visit(client)
+    else if (plan.kind === 'signed') token = await signed(client, token)
     else if (plan.kind === 'get') await client.send('GET', pathname)
     else if (!(await client.send('GET', pathname)).toString().includes('csrf')) counts.failed++
     if (plan.thinks === true && plan.seconds > 0) await sleep(1000 + 2000 * Math.random())

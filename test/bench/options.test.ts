@@ -3,7 +3,8 @@ import { GROUPS, parseOptions, roundCount, shownCommand } from '../../bench/opti
 
 describe('parseOptions', () => {
   test('without arguments, measures the groups of the README', () => {
-    expect(parseOptions([]).groups).toEqual(['k6', 'pace', 'stall'])
+    expect(parseOptions([]).groups).toEqual(['k6', 'pace', 'stall', 'code'])
+    expect([parseOptions([]).cases, parseOptions(['code']).cases]).toEqual([['signed', 'shop'], null])
     expect(parseOptions(['all']).groups).toEqual([...GROUPS])
   })
 
