@@ -39,7 +39,7 @@ export const METHOD = [
     `${LOUD.foreignPercent} % of a core, or the hypervisor more than ${LOUD.stealPercent} %.`,
   '',
   '- "script" is a k6 script in Stampede, "k6" the same file in k6, and "task" the same requests as a task file. Below 1 ×,',
-  '  Stampede needs less. Scripts parse the whole page or list; tasks extract only the value that they need.',
+  '  Stampede needs less. Scripts parse the whole list; tasks extract only the value that they need.',
   '- "bare Node" only sends and reads. It measures nothing and checks no name in a certificate, so it shows the least that Node needs.',
   '- CPU is the user and system time of all processes of the client, divided by the number of requests that the *server* counted.',
   '- The *whole run* lasts from launch to exit, with compiled code from an earlier run. The *steady state* begins 40 % of the',
