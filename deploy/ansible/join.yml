@@ -1,5 +1,5 @@
 # Installs or upgrades the package for servers on all hosts of the group "workers", one after the other, and joins them:
-#   ansible-playbook -i inventory deploy/ansible/join.yml -e package=stampede-server-0.5.0-linux-amd64.deb -e code_file=cluster.code
+#   ansible-playbook -i inventory deploy/ansible/join.yml -e package=stampede-server-0.6.0-linux-amd64.deb -e code_file=cluster.code
 - name: Stampede workers
   hosts: workers
   become: true

@@ -1,5 +1,5 @@
 # Installs workers on all hosts of the group "workers", and upgrades them one after the other:
-#   ansible-playbook -i inventory deploy/ansible/worker.yml -e package=stampede-0.5.0.tgz -e redis_url=redis://10.0.0.5:6379 -e secret_file=cluster.secret
+#   ansible-playbook -i inventory deploy/ansible/worker.yml -e package=stampede-0.6.0.tgz -e redis_url=redis://10.0.0.5:6379 -e secret_file=cluster.secret
 # The hosts need Node.js 26 or newer. The identity of each node stays on its host: nothing is copied into its data folder.
 - name: Stampede workers
   hosts: workers
