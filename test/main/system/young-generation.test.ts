@@ -13,7 +13,7 @@ test('the young generation takes 6 MB without a collection once it has grown, an
     const [tag, profiler] = [cachedDataVersionTag(), new GCProfiler()]
     growYoungGeneration()
     profiler.start()
-    Array.from({ length: 60 }, () => new Array(12_000))
+    Array.from({ length: 60 }, () => new Array(12_000).fill(0.5))
     console.log(JSON.stringify([profiler.stop().statistics.length, cachedDataVersionTag() === tag]))`
   const printed = execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' })
   expect(JSON.parse(printed)).toEqual([0, true])
