@@ -59,17 +59,20 @@ const IN_PROCESS: TestUserConfig = {
   css: { include: [/(tokens|report)\.css/] },
 }
 
+/** On a busy machine any run can be late, and would end with exit code 98. A test of that verdict sets this to `false`. */
+const BUSY = { STAMPEDE_ALLOW_SATURATED: 'true' }
+
 /** Projects of one group share its processes. The groups run one after the other, for machines with two cores. */
 function project(name: string, groupOrder: number, settings: TestUserConfig): TestProjectConfiguration {
   return {
     plugins: [inlineScript(), vue()],
-    test: { name, setupFiles: [LEFT_BEHIND], ...LIMITS, sequence: { groupOrder }, ...settings },
+    test: { name, setupFiles: [LEFT_BEHIND], ...LIMITS, env: BUSY, sequence: { groupOrder }, ...settings },
   }
 }
 
 const notFirstTier = Object.values(SECOND_TIER).flat()
 /** `test/support/programs.ts` reads it. */
-const env = { TEST_TIER: 'first' }
+const env = { ...BUSY, TEST_TIER: 'first' }
 
 const FIRST_TIER_PROJECTS = [
   project('commands', 1, { ...IN_PROCESS, env, include: COMMANDS, exclude: notFirstTier }),
@@ -88,8 +91,8 @@ const SECOND_TIER_PROJECTS = [
     // Polls less often, because each poll takes CPU time away from the page.
     expect: { poll: { ...TIMEOUT, interval: 200 } },
   }),
-  // A group of its own, because a starved node counts as lost, which these tests would take for a fault.
-  project('cluster', 2, { include: SECOND_TIER.cluster, maxWorkers: 2 }),
+  // A group of its own, because a starved node counts as lost, which these tests would take for a fault. They check verdicts too.
+  project('cluster', 2, { include: SECOND_TIER.cluster, env: {}, maxWorkers: 2 }),
   project('package', 3, { include: SECOND_TIER.package, fileParallelism: false }),
 ]
 

@@ -27,7 +27,7 @@ const urlOf = (listening: Server): string => `http://127.0.0.1:${(listening.addr
 const run = (...flags: string[]) =>
   runCommand(
     [
-      ...['run', urlOf(server), '-r', '20', '-d', '7s', '-Q', '--allow-saturated'],
+      ...['run', urlOf(server), '-r', '20', '-d', '7s', '-Q'],
       ...['--lang', 'en', '--threshold', 'errors<100%', '--baseline', 'baseline.json', '--fail-on', 'worse', ...flags],
     ],
     options,

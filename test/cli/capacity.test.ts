@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { CapacityView } from '../../src/shared/results/capacity.ts'
 import { serve } from '../support/answering-server.ts'
 import { startCli } from '../support/cli.ts'
+import { PATIENT } from '../support/entries.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { startNginx, type Nginx } from '../support/nginx.ts'
@@ -24,8 +25,7 @@ afterAll(async () => {
   folder.remove()
 })
 
-/** Keeps the holds short, and accepts a busy test machine: these tests do not check the generator. */
-const BRIEF = ['--hold', '1s', '--allow-saturated']
+const BRIEF = ['--hold', '1s']
 /** A short stall of the target would make a level of one second miss the usual `rate >= 95%`. */
 const ANY_RATE = ['--threshold', 'rate>=0%']
 
@@ -49,7 +49,7 @@ describe('stampede sweep', () => {
     const target = await serve(answer, { 'content-type': 'text/event-stream' })
     const [md, json] = ['md', 'json'].map((ending) => join(folder.path, `sweep.${ending}`))
     const flags = ['--stream', 'sse', '--rate', '100,150', '-l', 'p95<1m', '-o', md, '-o', json, ...ANY_RATE, ...BRIEF]
-    const { stdout, code } = await runCommand(['sweep', target.url, ...flags], options)
+    const { stdout, code } = await runCommand(['sweep', target.url, '--timeout', PATIENT, ...flags], options)
     expect(stdout).toMatch(/Load +100 req\/s +150 req\/s\n[^]* p95<60s +✓[^]*\nThe target bears at least 150 req\/s/)
     expect(code).toBe(0)
     const view = JSON.parse(readFileSync(json, 'utf8')) as CapacityView

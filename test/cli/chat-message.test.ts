@@ -10,7 +10,7 @@ test('the teardown sends the verdict and the figures of a failed run to a chat',
   const data = temporaryFolder()
   onTestFinished(() => data.remove())
   const { url, seen } = await startSituations()
-  const ended = await runCommand(['run', TASK, '--target', url, '--allow-saturated'], { dataDir: data.path })
+  const ended = await runCommand(['run', TASK, '--target', url], { dataDir: data.path })
   expect(seen, ended.stdout + ended.stderr).toEqual({ 'load test failed: 5 of 5 requests failed': 1 })
   expect(ended.code).toBe(99)
 })

@@ -31,7 +31,7 @@ function newUser(): { dataDir: string; file: string; call: (words: string, input
   }
 }
 
-const short = (name: string): string => `run ${target.url}/?${name} --name shop -r 20 -n 20 --allow-saturated --json`
+const short = (name: string): string => `run ${target.url}/?${name} --name shop -r 20 -n 20 --json`
 
 test('after joining, commands use the cluster without flags, and earlier runs stay', async () => {
   const { dataDir, file, call } = newUser()
@@ -101,7 +101,7 @@ test('while the joined cluster is down, a run says what to do, and demo and hist
     stderr: expect.stringMatching(/refuses the connection[^]*--local[^]*stampede cluster leave/),
   })
   expect(await target.count('down')).toBe(0)
-  expect((await call('demo -r 20 -n 2 --allow-saturated --json')).stderr).not.toContain('cluster')
+  expect((await call('demo -r 20 -n 2 --json')).stderr).not.toContain('cluster')
   expect(await call('history')).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/demo/i),

@@ -19,7 +19,7 @@ async function prepare(cluster: ClusterProcesses, workers = 2) {
 function start({ options }: Terminal, task: object, flags = ON_WORKERS) {
   const file = join(options.dataDir, 'task.json')
   writeFileSync(file, JSON.stringify(task))
-  return startCli(['run', file, ...flags, '--strategy', 'even', '--allow-saturated', '--json'], options)
+  return startCli(['run', file, ...flags, '--strategy', 'even', '--json'], options)
 }
 
 const count = "pm.variables.set('number', pm.shared.update('orders', (n = 0) => n + 1))"

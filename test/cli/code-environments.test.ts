@@ -46,7 +46,7 @@ test('in an environment, code of both scenarios reads its variables and sends no
   }
   for (const [name, content] of Object.entries(files))
     writeFileSync(join(folder.path, name), typeof content === 'string' ? content : JSON.stringify(content))
-  const flags = ['--environment', 'staging', '-e', 'PAGE=help', '--json', '--allow-saturated']
+  const flags = ['--environment', 'staging', '-e', 'PAGE=help', '--json']
   const options = { cwd: folder.path, dataDir: join(folder.path, 'data'), env: { KEY: 'staging-key' } }
   const ended = await runCommand(['run', 'task.json', ...flags], options)
   expect(

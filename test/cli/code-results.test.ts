@@ -27,7 +27,7 @@ test('the tests and requests of code reach all outputs from two threads, and its
   onTestFinished(remove)
   writeFileSync(join(path, 'task.json'), JSON.stringify(task))
   const outputs = OUTPUTS.flatMap((format) => ['-o', `${format}=${format}.txt`])
-  const flags = ['--threads', '2', '--allow-saturated', '--request-log', 'log.jsonl', ...outputs]
+  const flags = ['--threads', '2', '--request-log', 'log.jsonl', ...outputs]
   const { code, stdout, stderr } = await runCli(['run', 'task.json', ...flags], { dataDir: path, cwd: path })
   const read = (file: string): string => readFileSync(join(path, file), 'utf8')
   expect(code, stderr).toBe(99)

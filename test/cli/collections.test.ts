@@ -18,7 +18,7 @@ async function run(files: (base: string) => Record<string, string>, flags: strin
     mkdirSync(dirname(path), { recursive: true })
     writeFileSync(path, text)
   }
-  const load = ['--users', '1', '-n', `${iterations}`, '--threshold', 'failures < 1', '--allow-saturated']
+  const load = ['--users', '1', '-n', `${iterations}`, '--threshold', 'failures < 1']
   const options = { cwd: folder.path, dataDir: join(folder.path, 'data') }
   const ended = await runCli(['run', 'c.json' in all ? 'c.json' : 'c', ...load, ...flags], options)
   return { ...ended, seen, paths: seen.map(({ path }) => path) }

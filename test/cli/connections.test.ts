@@ -65,7 +65,8 @@ describe.runIf(process.platform === 'linux')('with fewer file descriptors than v
     const script = join(folder.path, 'users.js')
     writeFileSync(script, `import http from 'k6/http'\nexport default () => void http.get('${url}')`)
     const args = ['run', kind === 'a URL' ? url : script, '-c', '300', '-d', '2s', '-l', 'p95<9s', '--json']
-    const ended = await runCli(args, { ...options, launcher: ['prlimit', '--nofile=200'] })
+    const env = { STAMPEDE_ALLOW_SATURATED: 'false' }
+    const ended = await runCli(args, { ...options, env, launcher: ['prlimit', '--nofile=200'] })
     expect(ended.stderr).toContain('needs about 340 open files on this machine, but the limit is 200')
     expect(summaryOf(ended).reason).toContain('ran out of open files')
     expect(ended.code).toBe(98)

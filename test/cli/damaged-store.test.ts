@@ -14,8 +14,7 @@ test.for(['run', 'summary'])(
       folder.remove()
     })
     const command = (...args: string[]) => runCli(args, { dataDir: folder.path })
-    const run = (...flags: string[]) =>
-      command('run', target.url, '--name', 'shop', '-c', '1', '-n', '3', '--allow-saturated', ...flags)
+    const run = (...flags: string[]) => command('run', target.url, '--name', 'shop', '-c', '1', '-n', '3', ...flags)
     const good = summaryOf(await run('--json')).run.id
     const bad = summaryOf(await run('--json')).run.id
     const damage = (id) => {

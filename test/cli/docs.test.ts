@@ -18,10 +18,7 @@ test('in a pipe, docs prints the index with topics in place of links', async () 
 
 test('the summary names the command that explains its warning', async () => {
   const { url } = await serve()
-  const { stdout } = await runCli(
-    ['run', url, '--users', '1', '-n', '3', '--check', 'status == 201', '--allow-saturated'],
-    options,
-  )
+  const { stdout } = await runCli(['run', url, '--users', '1', '-n', '3', '--check', 'status == 201'], options)
   expect(stdout).toContain('stampede docs warnings/errors')
   expect((await runCli(['docs', 'warnings/errors'], options)).stdout).toMatch(/^## errors\n\nMore than/)
 })

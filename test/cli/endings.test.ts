@@ -27,10 +27,7 @@ beforeAll(async () => {
   refusing = await holdRefusingPort()
   serve = startCli(['serve', '--port', '0'], options)
   link = new URL((await serveOf(nodeOf('console', serve))).url)
-  await runCommand(
-    ['run', writeTask({ task: BY_CAUSE['worse-than-baseline'].task }), '--allow-saturated', '-o', 'fast.json'],
-    options,
-  )
+  await runCommand(['run', writeTask({ task: BY_CAUSE['worse-than-baseline'].task }), '-o', 'fast.json'], options)
 })
 afterEach(() => void vi.restoreAllMocks())
 afterAll(async () => {
@@ -106,9 +103,10 @@ async function expectEverywhere(row: Row, ending) {
   const file = writeTask(row)
   const allowSaturated = row.isStrict !== true
   const outputs = ['json', 'md', 'html', 'xml'].flatMap((type) => ['-o', `result.${type}`])
-  const flags = [...outputs, ...(allowSaturated ? ['--allow-saturated'] : []), ...(row.flags ?? [])]
+  const flags = [...outputs, ...(row.flags ?? [])]
   const { code, stdout, stderr } = await runCommand(['run', file, '-Q', ...flags], {
     ...options,
+    env: { ...options.env, STAMPEDE_ALLOW_SATURATED: String(allowSaturated) },
     fromSource: 'fault' in row,
   })
   expect(code, stdout + stderr).toBe(row.code)
@@ -128,7 +126,7 @@ test.each(Object.keys(CAUSES).filter((cause) => cause !== 'fell-behind'))(
 test('a level of a search that the target falls behind has failed everywhere, although its thresholds are met', async () => {
   vi.spyOn(QueueWatch.prototype, 'behind').mockReturnValue({ fromMs: 20, toMs: 1500 })
   const file = writeTask({ task: { load: { users: 1, duration: '1m' } } })
-  const flags = ['--ceiling', '1', '--hold', '1s', '--allow-saturated', '--json']
+  const flags = ['--ceiling', '1', '--hold', '1s', '--json']
   const { stdout } = await runCommand(['capacity', file, ...flags], { ...options, fromSource: true })
   await expectStored(
     { label: 'Failed', verdict: 'failed', junit: ['failure run'], says: /falls behind: response times rise from 20/ },
@@ -166,10 +164,7 @@ test.skipIf(!existsSync('/dev/full')).each([
   [5, 'no-thresholds'],
   [99, 'threshold-failed'],
 ])('if a file cannot be written, the exit code is %i after %s', async (code, cause) => {
-  const ended = await runCommand(
-    ['run', writeTask(BY_CAUSE[cause]), '--allow-saturated', '-o', 'md=/dev/full'],
-    options,
-  )
+  const ended = await runCommand(['run', writeTask(BY_CAUSE[cause]), '-o', 'md=/dev/full'], options)
   expect([ended.code, ended.stderr]).toEqual([code, expect.stringContaining('cannot write /dev/full')])
 })
 

@@ -22,10 +22,7 @@ afterAll(() => {
 })
 
 async function sendOne(args: string[], env = {}) {
-  const ended = await runCommand(['run', url, '-c', '1', '-n', '1', '-Q', '--allow-saturated', ...args], {
-    dataDir,
-    env,
-  })
+  const ended = await runCommand(['run', url, '-c', '1', '-n', '1', '-Q', ...args], { dataDir, env })
   return { ...ended, request: received.pop() }
 }
 

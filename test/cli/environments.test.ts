@@ -36,7 +36,7 @@ for (const [name, text] of Object.entries(FILES)) writeFileSync(join(project, na
 
 const stampede = (line: string, env = {}, cwd = folder.path): ReturnType<typeof runCommand> =>
   runCommand(line.split(' '), { dataDir: join(folder.path, 'data'), cwd, env })
-const RUN = 'run project/tests/task.yaml --allow-saturated --json --environment'
+const RUN = 'run project/tests/task.yaml --json --environment'
 
 test('--environment is found above the task file, and its runs are kept apart', async () => {
   const first = await stampede(`${RUN} staging`, { PIN: 'correct-horse' })

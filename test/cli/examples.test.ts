@@ -49,7 +49,7 @@ test.each(EXAMPLES)('the example $name runs against demo-server without errors',
     .replace(/\b(\d+)s\b/g, (_, seconds) => `${seconds * 67}ms`)
     .replace(/((?:users|vus): [^}]*duration: '?)\w+/g, (_, before) => `${before}4s`)
   writeFileSync(join(path, file), quick)
-  const ended = await stampede('run', file, '--json', '--allow-saturated')
+  const ended = await stampede('run', file, '--json')
   const { ledger, thresholds, errors } = summaryOf(ended)
   expect(errors).toEqual([])
   expect(ledger.completed).toBeGreaterThan(0)

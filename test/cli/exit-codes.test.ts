@@ -16,7 +16,10 @@ describe('exit code of run', () => {
   test('98 when the generator cannot keep the rate, with the node named', async () => {
     const nginx = await startNginx()
     onTestFinished(() => nginx.stop())
-    const ended = await runCli(['run', nginx.url, '-r', '150000', '-d', '4s', '--threads', '1', '--json'], options)
+    const ended = await runCli(['run', nginx.url, '-r', '150000', '-d', '4s', '--threads', '1', '--json'], {
+      ...options,
+      env: { STAMPEDE_ALLOW_SATURATED: 'false' },
+    })
     const summary = summaryOf(ended)
     expect(summary.verdict).toBe('not-trustworthy')
     expect(summary.health.ok).toBe(false)
@@ -28,7 +31,7 @@ describe('exit code of run', () => {
   test('0 when the target is too slow for the rate, with a warning that names the target', async () => {
     const target = await startTarget('slow')
     onTestFinished(() => target.stop())
-    const flags = ['-r', '500', '-d', '3s', '--timeout', PATIENT, '--allow-saturated', '--json']
+    const flags = ['-r', '500', '-d', '3s', '--timeout', PATIENT, '--json']
     const ended = await runCli(['run', target.url, ...flags], options)
     const summary = summaryOf(ended)
     expectAddsUp(summary)

@@ -18,7 +18,7 @@ function run(options: object, url: string, init = '') {
     ${init}
     export default () => { http.get('${url}') }`,
   )
-  return runCli(['run', 'a.js', '--allow-saturated'], { dataDir: join(path, 'data'), cwd: path })
+  return runCli(['run', 'a.js'], { dataDir: join(path, 'data'), cwd: path })
 }
 
 test.each([

@@ -21,7 +21,7 @@ function written(content: object | string, ending = 'json'): string {
   writeFileSync(join(folder.path, name), typeof content === 'string' ? content : JSON.stringify(content))
   return name
 }
-const run = (file: string, ...flags: string[]) => command('run', file, '--quiet', '--allow-saturated', ...flags)
+const run = (file: string, ...flags: string[]) => command('run', file, '--quiet', ...flags)
 
 describe('an error status', () => {
   const load = { users: 1, iterations: 3 }

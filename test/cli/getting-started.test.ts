@@ -65,7 +65,7 @@ class Reader {
     const options = { cwd: this.folder.path, dataDir: this.file(command === 'cluster' ? 'run' : command) }
     if (command === 'cluster') expect((await runCli(args, { ...options, input: this.#cluster!.code })).code).toBe(0)
     else if (command === 'run') {
-      const ended = await runCommand([...args, '--json', '--allow-saturated'], options)
+      const ended = await runCommand([...args, '--json'], options)
       const summary = summaryOf(ended)
       const { ledger, nodes } = summary
       expectAddsUp(summary)

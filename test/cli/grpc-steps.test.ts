@@ -35,7 +35,7 @@ steps:
 test('a call follows a login', async () => {
   const server = await grpcServer({ lets: (metadata) => metadata.get('authorization')[0] === `Bearer ${TOKEN}` })
   const task = file('login.yaml', await afterLogin(`${server.url}Add`))
-  const ended = await runCommand(['run', task, '--json', '--allow-saturated'], options)
+  const ended = await runCommand(['run', task, '--json'], options)
   expect(summaryOf(ended).ledger).toMatchObject({ completed: 10, failed: 0 })
   expect(server.calls).toEqual({ Add: 10 })
   const tried = await runCommand(['try', task], options)
@@ -85,7 +85,7 @@ test('scenarios with a setup, a teardown, code and reflection call the server of
 `,
   )
   const target = `http://127.0.0.1:${server.port}`
-  const ended = await runCommand(['run', task, '--target', target, '--json', '--allow-saturated'], options)
+  const ended = await runCommand(['run', task, '--target', target, '--json'], options)
   expect(ended.code, ended.stderr).toBe(0)
   expect(summaryOf(ended).ledger).toMatchObject({ completed: 10, failed: 0 })
   expect([server.calls, server.written]).toEqual([{ Add: 7, Watch: 4, Wait: 1 }, 4])

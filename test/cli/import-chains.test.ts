@@ -32,7 +32,7 @@ test('a description behind a login becomes users who leave no record, although t
   expect((await stampede(['try', 'shop.yaml'])).code).toBe(0)
 
   writeFileSync(file('shop.yaml'), task.replace('pause: 1s-2s', 'pause: 1ms').replaceAll('weight: 4', 'weight: 1'))
-  const run = ['run', 'shop.yaml', '--users', '5', '-n', '60', '--allow-saturated']
+  const run = ['run', 'shop.yaml', '--users', '5', '-n', '60']
   expect((await stampede(run)).code).toBe(0)
   fails = true
   expect((await stampede(run)).code).toBe(99)

@@ -167,7 +167,7 @@ test.each<[string, string, string, (url: string) => string | object]>([
   const refused = await cli('run', file, '-n', '1')
   expect([refused.code, sent()]).toEqual([2, []])
   expect(refused.stderr).toContain(`${name}: `)
-  const dropped = await cli('run', file, '-n', '1', '--drop', name, '--allow-saturated')
+  const dropped = await cli('run', file, '-n', '1', '--drop', name)
   expect([dropped.code, sent().length > 0], dropped.stderr).toEqual([0, true])
 })
 
@@ -181,7 +181,7 @@ test('a criterion of Taurus limits the share of failed requests, not of iteratio
     'ok.yml': taurus(url, 'failures>60%'),
     'bad.yml': taurus(url, 'failures>40%'),
   }))
-  const codeOf = async (file: string) => (await cli('run', file, '--allow-saturated')).code
+  const codeOf = async (file: string) => (await cli('run', file)).code
   expect([await codeOf('ok.yml'), await codeOf('bad.yml')]).toEqual([0, 99])
 })
 

@@ -179,7 +179,7 @@ test('k6 options and a curl command are read from standard input, and the task i
   })
   expect(k6.stderr).toBe('Imported k6: a rate of 50/s, 1 threshold.\nWhat differs here: stampede docs scripts\n')
   writeFileSync(file('k6.yaml'), k6.stdout)
-  const run = await runCommand(['run', file('k6.yaml'), '--json', '--quiet', '--allow-saturated'], options)
+  const run = await runCommand(['run', file('k6.yaml'), '--json', '--quiet'], options)
   expect(run.code).toBe(0)
   expect(summaryOf(run).ledger).toMatchObject({ planned: 50, completed: 50, failed: 0 })
   expect(counts()).toEqual({ 'GET /k6': 50 })
@@ -272,9 +272,7 @@ test.each([
     expect([written.includes('hidden'), shared.includes('hidden')]).toEqual([true, false])
     writeFileSync(task, shared)
     const env = Object.fromEntries(names.map((name) => [name, 'given']))
-    expect(
-      await runCommand(['run', task, '-n', '1', '-c', '1', '--allow-saturated'], { ...options, env }),
-    ).toMatchObject({ code: 0 })
+    expect(await runCommand(['run', task, '-n', '1', '-c', '1'], { ...options, env })).toMatchObject({ code: 0 })
     expect(counts()).toEqual({ 'GET /orders?a=given&b=given&c=of-collection': 1 })
   },
 )
@@ -317,10 +315,7 @@ test('failed requests of a JMeter plan are errors, and its unread settings are w
   const { hostname, port } = new URL(base)
   const text = plan({}, group({ users: 2, loops: 3 }, http('A', 'GET /broken', { odd: 1 }), http('B', 'GET /broken')))
   writeFileSync(file('plan.jmx'), text.replace('shop.test', hostname).replace('8080', port))
-  const ended = await runCommand(
-    ['run', file('plan.jmx'), '-l', 'errors<1%', '--allow-saturated', '--json', '--quiet'],
-    options,
-  )
+  const ended = await runCommand(['run', file('plan.jmx'), '-l', 'errors<1%', '--json', '--quiet'], options)
   expect(ended.code).toBe(99)
   expect(summaryOf(ended).ledger).toMatchObject({ failed: 6 })
   expect(counts()).toEqual({ 'GET /broken': 12 })
@@ -425,7 +420,7 @@ test('files of all formats run as they are, also compressed', async () => {
       seen = []
       const server = name.startsWith('k6') ? `${base}/orders` : base
       const ended = await runCommand(
-        ['run', source, '--server', server, '-c', '1', '-n', '1', '--json', '--quiet', '--allow-saturated'],
+        ['run', source, '--server', server, '-c', '1', '-n', '1', '--json', '--quiet'],
         options,
       )
       expect(ended, `${source}: ${ended.stderr}`).toMatchObject({ code: 0 })

@@ -141,7 +141,7 @@ describe('a thread that stops begins no further iteration', () => {
     const { cli, paths } = await project(
       plan({}, stopping(group({ users: 2, loops: -1, seconds: 3 }, timer(50), ...firstFails))),
     )
-    const { code, stdout } = await cli('run', 'plan.jmx', '--allow-saturated')
+    const { code, stdout } = await cli('run', 'plan.jmx')
     expect([code, paths().filter((path) => path === '/broken').length], stdout).toEqual([0, 1])
     expect(stdout).toMatch(/1\s+users that were stopped/)
   })

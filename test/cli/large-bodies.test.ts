@@ -45,7 +45,6 @@ beforeAll(async () => {
     '4',
     '-d',
     '2s',
-    '--allow-saturated',
     '--json',
     '-Q',
   ]

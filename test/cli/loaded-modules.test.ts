@@ -167,7 +167,7 @@ test.each([
   // The script must not name the module, because that would load it.
   const loaded = `Function('return process')().moduleLoadList.some((name) => /^NativeModule cry.to$/.test(name))`
   writeFileSync(script, `${line}\nexport default () => console.log('loaded: ' + ${loaded})`)
-  const { stderr } = await runCli(['run', script, '--allow-saturated'], { dataDir: folder.path })
+  const { stderr } = await runCli(['run', script], { dataDir: folder.path })
   expect(stderr).toContain(`loaded: ${is}`)
 })
 

@@ -19,7 +19,7 @@ function entriesIn(log: string): { time: string; level: string; message: string 
 
 test('run --log json writes each message as one JSON object, and the result as before', async () => {
   const target = await startCountingTarget()
-  const flags = ['-r', '10', '-d', '6s', '--log', 'json', '--json', '--baseline', 'none.json', '--allow-saturated']
+  const flags = ['-r', '10', '-d', '6s', '--log', 'json', '--json', '--baseline', 'none.json']
   const ended = await runCli(['run', `${target.url}/`, ...flags], options)
   await target.stop()
   expect(summaryOf(ended).ledger.completed).toBe(60)

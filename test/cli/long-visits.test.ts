@@ -36,9 +36,7 @@ test.concurrent.for([
     const file = join(folder.path, name)
     writeFileSync(file, text)
     const { points, ledger } = summaryOf(
-      await runCli(['run', file, '--allow-saturated', '--json', '-Q', '-o', `html=${file}.html`], {
-        dataDir: `${file}.data`,
-      }),
+      await runCli(['run', file, '--json', '-Q', '-o', `html=${file}.html`], { dataDir: `${file}.data` }),
     )
     expect(points.map(({ atMs }) => atMs)).toEqual(points.map((_, i) => (i + 1) * 1000))
     // Four visits, unless a busy machine lets the run end before all have started.

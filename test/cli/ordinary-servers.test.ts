@@ -56,7 +56,7 @@ async function run(
   env: NodeJS.ProcessEnv = {},
   start = runCommand,
 ): Promise<{ summary: Summary; code: number | null }> {
-  const ended = await start(['run', ...args, '--json', '-Q', '--allow-saturated'], { dataDir: folder.path, env })
+  const ended = await start(['run', ...args, '--json', '-Q'], { dataDir: folder.path, env })
   return { summary: summaryOf(ended), code: ended.code }
 }
 

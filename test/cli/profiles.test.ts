@@ -5,7 +5,7 @@ import { serve } from '../support/answering-server.ts'
 import { runCli, startCli, summaryOf } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 
-const JSON_RESULT = ['--json', '--allow-saturated']
+const JSON_RESULT = ['--json']
 
 function folderWith(name: string, text: string) {
   const cwd = temporaryFolder().path

@@ -52,7 +52,7 @@ afterAll(async () => {
 })
 
 async function run(...args: string[]): Promise<Summary> {
-  const ended = await runCommand(['run', ...args, '--json', '--allow-saturated'], options)
+  const ended = await runCommand(['run', ...args, '--json'], options)
   expect(ended.stderr).not.toMatch(/problem/)
   expect(ended.code, ended.stderr).toBe(0)
   return summaryOf(ended)
@@ -209,7 +209,7 @@ describe('run', () => {
   test('reads server-sent events until the expected number has arrived, from flags and from a task file', async () => {
     const url = `http://127.0.0.1:${(events.address() as AddressInfo).port}/`
     const ended = await runCommand(
-      ['run', url, '--stream', 'sse', '--expect', 'events 3', '-n', '20', '-c', '5', '--allow-saturated'],
+      ['run', url, '--stream', 'sse', '--expect', 'events 3', '-n', '20', '-c', '5'],
       options,
     )
     expect(ended.code, ended.stderr).toBe(0)

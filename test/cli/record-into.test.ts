@@ -97,10 +97,7 @@ test('a task file follows a changed form, gets further steps and a further scena
 
   writeFileSync(join(folder.path, 'task.yaml'), read('task.yaml').replace(/duration: \S+/g, 'iterationsPerUser: 2'))
   const before = second.issues.length
-  const run = await runCli(['run', 'task.yaml', '--allow-saturated', '--json'], {
-    ...at,
-    env: { BASE: second.url, TEAM_TOKEN: 'abcdefgh' },
-  })
+  const run = await runCli(['run', 'task.yaml', '--json'], { ...at, env: { BASE: second.url, TEAM_TOKEN: 'abcdefgh' } })
   expect(summaryOf(run)).toMatchObject({ verdict: 'passed', ledger: { completed: 6, failed: 0 } })
   const saved = second.issues
     .slice(before)

@@ -45,7 +45,7 @@ test('a visit in a browser becomes a task that runs as several users', async () 
   expect(statSync(join(folder.path, 'users.csv')).mode & 0o777).toBe(0o600)
 
   const before = app.notes().length
-  const run = await runCli(['run', 'notes.yaml', '-r', '5', '-n', '6', '--allow-saturated', '--json'], at)
+  const run = await runCli(['run', 'notes.yaml', '-r', '5', '-n', '6', '--json'], at)
   expect(summaryOf(run)).toMatchObject({ verdict: 'passed', ledger: { completed: 6, failed: 0 } })
   const saved = app.notes().slice(before)
   expect(saved.map(({ user }) => user).toSorted()).toEqual(['ada', 'ada', 'ada', 'bob', 'bob', 'bob'])
@@ -85,7 +85,7 @@ test('files are sent as they are, by a form and by a script', async () => {
   recording.child.kill('SIGINT')
   expect((await recording.ended).code).toBe(0)
 
-  const run = await runCli(['run', 'files.yaml', '-r', '5', '-n', '1', '--allow-saturated', '--json'], at)
+  const run = await runCli(['run', 'files.yaml', '-r', '5', '-n', '1', '--json'], at)
   expect(summaryOf(run)).toMatchObject({ verdict: 'passed', ledger: { completed: 1, failed: 0 } })
   expect(files).toEqual(Array(3).fill(['My cat', 'PUT /raw']).flat())
 })

@@ -60,7 +60,7 @@ const linesOf = (name: string): RequestLine[] =>
     .split('\n')
     .slice(0, -1)
     .map((line) => JSON.parse(line) as RequestLine)
-const run = (...args: string[]): Promise<Ended> => runCommand(['run', ...args, '--allow-saturated'], options)
+const run = (...args: string[]): Promise<Ended> => runCommand(['run', ...args], options)
 const step = (name: string, path: string, more = {}): object => ({ name, request: { url: url + path }, ...more })
 
 async function logged(...args: string[]): Promise<RequestLine[]> {
@@ -235,7 +235,7 @@ test('on a cluster, one log has the requests of all nodes, and a worker can also
   }
   const flags = `--redis ${redis.url} --workers 2 --request-log all.jsonl --out k6-json=k6.json --json`.split(' ')
   flags.push('--strategy', 'even')
-  const { stdout, stderr } = await runCommand(['run', file('two.json', { scenarios }), ...flags, '--allow-saturated'], {
+  const { stdout, stderr } = await runCommand(['run', file('two.json', { scenarios }), ...flags], {
     ...options,
     env: { STAMPEDE_NODE_NAME: 'laptop' },
   })

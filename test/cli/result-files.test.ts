@@ -19,7 +19,7 @@ afterEach(() => folder.remove())
 
 const file = (name: string): string => join(folder.path, name)
 /** Flags for a short run that passes even on a busy machine. */
-const SHORT = ['-r', '20', '-d', '1s', '-Q', '--threshold', 'errors<100%', '--allow-saturated']
+const SHORT = ['-r', '20', '-d', '1s', '-Q', '--threshold', 'errors<100%']
 
 test('a refused run leaves existing result files unchanged', async () => {
   for (const name of ['r.json', 'points.ndjson']) writeFileSync(file(name), 'the last one')

@@ -12,7 +12,7 @@ test('a script that is started in the root folder runs, and reads its files', as
   writeFileSync(join(folder.path, 'name.txt'), 'from the file')
   writeFileSync(script, `const name = open('./name.txt'); export default function () { console.log(name) }`)
   const options = { dataDir: folder.path, cwd: parse(script).root }
-  expect(await runCli(['run', script, '--allow-saturated'], options)).toMatchObject({
+  expect(await runCli(['run', script], options)).toMatchObject({
     code: 0,
     stderr: expect.stringContaining('from the file'),
   })

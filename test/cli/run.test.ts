@@ -29,7 +29,7 @@ async function counted(args: string[]): Promise<{ summary: Summary; served: numb
 
 describe.concurrent('run against nginx sends exactly the planned requests, and nginx counts the same number', () => {
   test('at a constant rate', async () => {
-    const { summary, served, code } = await counted(['-r', '1000', '-d', '4s', '--allow-saturated'])
+    const { summary, served, code } = await counted(['-r', '1000', '-d', '4s'])
     expectAddsUp(summary)
     expect(summary.ledger).toMatchObject({ planned: 4000, started: 4000, completed: 4000, failed: 0 })
     expect(summary.requests.sent).toBe(served)
@@ -99,20 +99,7 @@ describe.concurrent('run against nginx sends exactly the planned requests, and n
     const target = await startTarget('never')
     try {
       const ended = await runCli(
-        [
-          'run',
-          target.url,
-          '-r',
-          '100',
-          '-d',
-          '3s',
-          '--timeout',
-          '1s',
-          '--node-max-in-flight',
-          '5',
-          '--allow-saturated',
-          '--json',
-        ],
+        ['run', target.url, '-r', '100', '-d', '3s', '--timeout', '1s', '--node-max-in-flight', '5', '--json'],
         newOptions(),
       )
       const summary = summaryOf(ended)

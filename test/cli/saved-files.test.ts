@@ -35,7 +35,7 @@ function saved(name: string, bytes: string | Uint8Array): string {
 /** Sends the requests one after the other, so that they arrive in the order of the rows. */
 async function run(...args: string[]): Promise<Ended> {
   asked = []
-  return runCommand(['run', ...args, '-c', '1', '-n', '2', '--quiet', '--allow-saturated'], { dataDir: folder.path })
+  return runCommand(['run', ...args, '-c', '1', '-n', '2', '--quiet'], { dataDir: folder.path })
 }
 
 test('a UTF-16 task file with a CSV file in a stated encoding is read correctly', async () => {

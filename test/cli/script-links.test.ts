@@ -11,10 +11,7 @@ function run(code: string) {
   const links = { 'shop/out': '../out', 'shop/none': '../out/none', 'shop/own': 'real', linked: 'shop' }
   for (const [name, target] of Object.entries(links)) symlinkSync(target, join(folder, name))
   writeFileSync(join(folder, 'shop/test.js'), `${code}; export default () => console.log('read', a)`)
-  return runCli(['run', join(folder, 'linked/test.js'), '--allow-saturated'], {
-    dataDir: join(folder, 'data'),
-    cwd: parse(folder).root,
-  })
+  return runCli(['run', join(folder, 'linked/test.js')], { dataDir: join(folder, 'data'), cwd: parse(folder).root })
 }
 
 test.each([

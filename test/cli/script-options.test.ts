@@ -11,7 +11,7 @@ async function run(script: string, env = {}) {
   onTestFinished(remove)
   const target = `http://127.0.0.1:${await portOf(closing(createServer((_, response) => response.end())))}`
   writeFileSync(join(path, 'a.js'), `import http from 'k6/http'\n${script.replaceAll('TARGET', target)}`)
-  const args = ['run', 'a.js', '--allow-saturated', '--summary-export', 's.json']
+  const args = ['run', 'a.js', '--summary-export', 's.json']
   const ended = await startCli(args, { dataDir: join(path, 'data'), cwd: path, env }).ended
   return { ...ended, metrics: JSON.parse(readFileSync(join(path, 's.json'), 'utf8')).metrics }
 }

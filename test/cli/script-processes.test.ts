@@ -34,7 +34,7 @@ const partsIn = (log: string) =>
   }))
 
 test('only the process that reads a script may read its folder, and it executes no function', async () => {
-  const { stderr } = await runCli(['run', scriptFile(''), '--allow-saturated'], { dataDir: folder.path })
+  const { stderr } = await runCli(['run', scriptFile('')], { dataDir: folder.path })
   const [first, ...later] = partsIn(stderr)
   expect(first).toMatchObject({ name: 'init', reads: true })
   expect(later.filter(({ pid, reads }) => reads || pid === first!.pid)).toEqual([])

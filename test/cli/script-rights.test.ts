@@ -13,7 +13,7 @@ test('a script has its folder while it is first read, and the network later, but
       export default () => console.log('run: ' + rights())`,
   })
   const file = join(folder, 'a.js')
-  const { stderr } = await runCli(['run', file, '-e', `FILE=${file}`, '--allow-saturated'], { dataDir: folder })
+  const { stderr } = await runCli(['run', file, '-e', `FILE=${file}`], { dataDir: folder })
   expect(stderr).toContain('init: folder true, network false')
   expect(stderr).toContain('setup: folder false, network true')
   expect(stderr).toContain('run: folder false, network true')

@@ -24,7 +24,7 @@ async function run(script: string, flags: string[] = []) {
   const host = `127.0.0.1:${await portOf(closing(server))}`
   const get = `const get = (...parts) => http.get('http://HOST/' + parts.join('/'))`
   writeFileSync(join(path, 'a.js'), [IMPORTS, get, script].join('\n').replaceAll('HOST', host))
-  const args = ['run', 'a.js', '--allow-saturated', '--summary-export', 's.json', ...flags]
+  const args = ['run', 'a.js', '--summary-export', 's.json', ...flags]
   const ended = await startCli(args, { dataDir: join(path, 'data'), cwd: path }).ended
   const read = (name: string): string => readFileSync(join(path, name), 'utf8')
   return { ...ended, read, metrics: JSON.parse(read('s.json')).metrics, sent: [...paths.values()].sort() }

@@ -106,7 +106,7 @@ describe('a token that a login has given', () => {
     const { url, seen } = await shop()
     const [name, text] = TASKS[kind](url)
     const { run, cwd } = machine({ [name]: text, 'out/.keep': '' })
-    const ran = await run('run', name, ...OUTPUTS, '--request-log', 'out/log.csv', '--allow-saturated')
+    const ran = await run('run', name, ...OUTPUTS, '--request-log', 'out/log.csv')
     const tried = await run('try', name)
     expect(
       seen.filter(({ path }) => path === `/files?t=${TOKEN}`),
@@ -175,7 +175,7 @@ steps:
     onTestFinished(() => monitor.disconnect())
     const passed = new Set()
     monitor.on('monitor', (_, args) => MARKS.forEach((mark) => String(args).includes(mark) && passed.add(mark)))
-    const args = ['--environment', 'staging', '--no-local-load', '--request-log', 'log.csv', '--allow-saturated']
+    const args = ['--environment', 'staging', '--no-local-load', '--request-log', 'log.csv']
     const running = run('run', 'task.yaml', ...args)
     let hasEnded = false
     void running.then(() => (hasEnded = true))
@@ -217,7 +217,7 @@ steps: [{ once: setup, request: { url: '${url}ok/setup' } }, { request: { url: '
       expect(code).not.toBe(0)
     }
     expect([seen, (await redis.files()).includes(VALUES.TOKEN)]).toEqual([[], false])
-    expect(await without.run('run', 'plain.yaml', '--allow-saturated')).toMatchObject({ code: 0 })
+    expect(await without.run('run', 'plain.yaml')).toMatchObject({ code: 0 })
 
     const [first, second] = [SECRET, 'another secret'].map((STAMPEDE_SECRET) =>
       machine(files, { ...redis.env, ...VALUES, STAMPEDE_SECRET }),

@@ -289,17 +289,7 @@ test('every node of a cluster sends the secrets, prints none, and --remove-task 
   await worker.waitForOutput(/joined/)
   seen.clear()
   const { stdout, stderr, code } = await runCli(
-    [
-      'run',
-      taskFile(),
-      '-H',
-      `x-api-key: ${SECRETS.header}`,
-      '--workers',
-      '1',
-      '--remove-task',
-      '--json',
-      '--allow-saturated',
-    ],
+    ['run', taskFile(), '-H', `x-api-key: ${SECRETS.header}`, '--workers', '1', '--remove-task', '--json'],
     cluster,
   )
   const listed = await runCommand(['task', 'list', '--json'], cluster)

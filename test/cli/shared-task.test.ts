@@ -21,11 +21,7 @@ test('a signal during the teardown of one command does not stop the next run of 
   const steps = [{ request: { url: `${url}load` } }, { once: 'teardown', request: { url: `${url}down` } }]
   const task = { load: { users: 1, iterations: 3 }, transport: { timeout: '3m' }, steps }
   writeFileSync(join(folder.path, 'task.json'), JSON.stringify(task))
-  const start = () =>
-    startCli(['run', 'task.json', '--json', '--allow-saturated'], {
-      dataDir: join(folder.path, 'data'),
-      cwd: folder.path,
-    })
+  const start = () => startCli(['run', 'task.json', '--json'], { dataDir: join(folder.path, 'data'), cwd: folder.path })
 
   const first = start()
   await inTeardown.promise

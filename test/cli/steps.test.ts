@@ -69,7 +69,7 @@ test('--explain shows the extractions and checks of each step without secrets, a
 })
 
 test('the summary lists the steps in a table and names the step of each error', async () => {
-  const { code, stdout } = await runCommand(['run', task, '-Q', '--allow-saturated'], options)
+  const { code, stdout } = await runCommand(['run', task, '-Q'], options)
   const lines = stdout.split('\n')
   const head = lines.findIndex((line) => /^ {3}steps +executed +failed +p50 +p95 +p99\b/.test(line))
   expect(head, stdout).toBeGreaterThan(0)

@@ -14,7 +14,7 @@ afterAll(async () => {
   folder.remove()
 })
 
-const FLAGS = ['--name', 'smoke', '-r', '5', '--allow-saturated']
+const FLAGS = ['--name', 'smoke', '-r', '5']
 
 async function started(...flags: string[]) {
   const run = startCli(['run', target.url, ...FLAGS, '-d', '5m', '--ndjson', ...flags], options)

@@ -64,7 +64,7 @@ export default () => { http.get(__ENV.TARGET + '/variable') }
 
 test('demo keeps its own target if STAMPEDE_TARGET is set', async () => {
   const before = await preview.count()
-  const ended = await runCommand(['demo', '-c', '1', '-n', '3', '--json', '-Q', '--allow-saturated'], {
+  const ended = await runCommand(['demo', '-c', '1', '-n', '3', '--json', '-Q'], {
     ...options,
     env: { STAMPEDE_TARGET: preview.url },
   })
@@ -76,10 +76,7 @@ test.each(Object.entries(FILES))('--target sends the requests of %s to another s
   writeFileSync(join(folder.path, name), text)
   const load = /\.(har|json)$/.test(name) ? ['-c', '1', '-n', '3'] : []
   const before = await preview.count()
-  const ended = await runCommand(
-    ['run', name, '--target', preview.url, ...load, '--json', '-Q', '--allow-saturated'],
-    options,
-  )
+  const ended = await runCommand(['run', name, '--target', preview.url, ...load, '--json', '-Q'], options)
   expect(ended.code, ended.stderr).toBe(0)
   expect(summaryOf(ended).requests).toMatchObject({ sent: 3, succeeded: 3 })
   expect((await preview.count()) - before).toBe(3)

@@ -40,7 +40,7 @@ function shell(line: string): Promise<{ stdout: string; stderr: string }> {
 }
 
 /** A demo run that passes even on a busy machine. */
-const DEMO = "demo -r 20 --threshold 'errors<100%' --allow-saturated"
+const DEMO = "demo -r 20 --threshold 'errors<100%'"
 
 beforeAll(async () => {
   await runCli(['demo', '-r', '20', '-d', '1s', '-Q'], { dataDir })

@@ -49,10 +49,7 @@ const read = (name: string): string => readFileSync(join(folder.path, name), 'ut
 const sentTo = (traceId: string | undefined) => seen.find(({ header }) => header.slice(3, 35) === traceId)?.path
 
 async function run(...args: string[]) {
-  const { stdout, stderr } = await runCommand(
-    ['run', ...args, '--allow-saturated', '-o', `json=${file('r.json', '')}`],
-    options,
-  )
+  const { stdout, stderr } = await runCommand(['run', ...args, '-o', `json=${file('r.json', '')}`], options)
   expect(read('r.json'), stderr).not.toBe('')
   const { tracing, points } = parseSummary(read('r.json'), 'r.json')
   return { ...tracing!, points, stdout }

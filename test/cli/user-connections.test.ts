@@ -10,7 +10,7 @@ const folder = temporaryFolder()
 afterAll(() => folder.remove())
 
 function run(args: string[], env: NodeJS.ProcessEnv = {}): Promise<Ended> {
-  return runCli(['run', ...args, '-k', '--json', '--allow-saturated'], { dataDir: folder.path, env })
+  return runCli(['run', ...args, '-k', '--json'], { dataDir: folder.path, env })
 }
 
 function script(options: object, body: string, more = ''): string {

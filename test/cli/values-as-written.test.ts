@@ -23,7 +23,7 @@ async function project(files: Files, answer = '{"name":"张三"}') {
   save(files)
   const cli = (args: string[], env = {}) => runCli(args, { dataDir: join(folder.path, 'data'), cwd: folder.path, env })
   const run = async (args = ['task.json'], env = {}) => {
-    const { code, stdout, stderr } = await cli(['run', ...args, '--allow-saturated'], env)
+    const { code, stdout, stderr } = await cli(['run', ...args], env)
     const requests = seen.splice(0)
     return { code, stdout, stderr, requests, bodies: requests.map(({ body }) => body) }
   }

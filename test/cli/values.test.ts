@@ -14,7 +14,7 @@ async function run(file: string, files: Record<string, string>, flags: string[] 
   onTestFinished(remove)
   mkdirSync(join(path, 'data'))
   for (const [name, text] of Object.entries(files)) writeFileSync(join(path, name), text)
-  const ended = await runCli(['run', file, '--allow-saturated', ...flags], { dataDir: join(path, 'data'), cwd: path })
+  const ended = await runCli(['run', file, ...flags], { dataDir: join(path, 'data'), cwd: path })
   return { ...ended, read: (name: string) => JSON.parse(readFileSync(join(path, name), 'utf8')) }
 }
 

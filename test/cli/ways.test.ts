@@ -126,7 +126,7 @@ const ROWS: Row[] = [
   },
 ]
 
-const ONE_LEVEL = ['--by', 'users', '--ceiling', '1', '--hold', '1s', '--allow-saturated']
+const ONE_LEVEL = ['--by', 'users', '--ceiling', '1', '--hold', '1s']
 const textsOf = ({ warnings }: Preparation): string[] => warnings.map(({ text }) => text)
 const printed = (stderr: string): string[] => stderr.match(/(?<=^warning: ).*/gm) ?? []
 
@@ -217,7 +217,7 @@ test('the warnings of two scenarios are stored once, translated, and in every re
     'a.json': JSON.stringify({ scenarios, thresholds: ['errors<1%'] }),
   })
   const outputs = ['r.html', 'r.md', 'r.xml', 'r.json', 'r.stampede']
-  const args = ['run', 'a.json', '--target', STAGING, '--lang', 'zh-CN', '--allow-saturated']
+  const args = ['run', 'a.json', '--target', STAGING, '--lang', 'zh-CN']
   const { code, stdout, stderr } = await runCommand([...args, ...outputs.flatMap((one) => ['-o', one])], {
     dataDir,
     cwd: root,

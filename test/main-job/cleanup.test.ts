@@ -30,7 +30,7 @@ async function store() {
 
 function stampede(command: 'run' | 'try' | 'capacity', task: object, ...flags: string[]) {
   writeFileSync(join(folder.path, 'task.yaml'), JSON.stringify({ load: { users: 5, iterations: 60 }, ...task }))
-  return startCli([command, 'task.yaml', ...(command === 'run' ? ['--json', '--allow-saturated'] : flags)], {
+  return startCli([command, 'task.yaml', ...(command === 'run' ? ['--json'] : flags)], {
     dataDir: join(folder.path, 'data'),
     cwd: folder.path,
     env: { NODE_OPTIONS: WITHOUT_NAME_SERVER },

@@ -24,7 +24,7 @@ function shop() {
 
 async function stampede(command: 'run' | 'try', task: object, ...flags: string[]) {
   writeFileSync(join(folder.path, 'task.yaml'), JSON.stringify({ load: ONCE, ...task }))
-  const ofRun = command === 'run' ? ['--json', '--allow-saturated'] : []
+  const ofRun = command === 'run' ? ['--json'] : []
   const ended = await runCli([command, 'task.yaml', ...ofRun, ...flags], {
     dataDir: join(folder.path, 'data'),
     cwd: folder.path,

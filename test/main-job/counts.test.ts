@@ -15,7 +15,7 @@ async function run(task: object | string, ...flags: string[]) {
   const file = typeof task === 'string' ? 'test.js' : 'task.json'
   writeFileSync(join(folder.path, file), typeof task === 'string' ? task : JSON.stringify(task))
   const options = { cwd: folder.path, dataDir: join(folder.path, 'data') }
-  const ended = await runCli(['run', file, '--timeout', PATIENT, '--allow-saturated', '--json', ...flags], options)
+  const ended = await runCli(['run', file, '--timeout', PATIENT, '--json', ...flags], options)
   const read = (name: string): string => readFileSync(join(folder.path, name), 'utf8')
   return { code: ended.code, summary: summaryOf(ended), read }
 }

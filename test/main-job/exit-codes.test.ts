@@ -30,7 +30,7 @@ afterAll(() => {
 describe.concurrent('exit code of run', () => {
   test('0 when all thresholds pass', async () => {
     const ended = await runCli(
-      ['run', url, '-r', '100', '-d', '2s', ...PATIENT, '--threshold', 'errors<1%', '--allow-saturated', '--json'],
+      ['run', url, '-r', '100', '-d', '2s', ...PATIENT, '--threshold', 'errors<1%', '--json'],
       options,
     )
     expect(summaryOf(ended)).toMatchObject({ verdict: 'passed', errors: [] })
@@ -39,18 +39,7 @@ describe.concurrent('exit code of run', () => {
 
   test('99 when a threshold fails, also one in k6 syntax', async () => {
     const ended = await runCli(
-      [
-        'run',
-        `${url}busy`,
-        '-r',
-        '100',
-        '-d',
-        '2s',
-        '--threshold',
-        'http_req_failed:rate<0.01',
-        '--allow-saturated',
-        '--json',
-      ],
+      ['run', `${url}busy`, '-r', '100', '-d', '2s', '--threshold', 'http_req_failed:rate<0.01', '--json'],
       options,
     )
     const summary = summaryOf(ended)
@@ -61,7 +50,7 @@ describe.concurrent('exit code of run', () => {
 
   test('99 when the error rate exceeds --stop-at-errors, which stops the run early', async () => {
     const ended = await runCli(
-      ['run', `${url}busy`, '-r', '100', '-d', '5m', '--stop-at-errors', '50%', '--allow-saturated', '--json'],
+      ['run', `${url}busy`, '-r', '100', '-d', '5m', '--stop-at-errors', '50%', '--json'],
       options,
     )
     const summary = summaryOf(ended)
@@ -76,19 +65,7 @@ describe.concurrent('exit code of run', () => {
 
   test('99 when a threshold fails with --abort-on-fail, which stops the run early', async () => {
     const ended = await runCli(
-      [
-        'run',
-        `${url}busy`,
-        '-r',
-        '100',
-        '-d',
-        '5m',
-        '--threshold',
-        'errors<1%',
-        '--abort-on-fail',
-        '--allow-saturated',
-        '--json',
-      ],
+      ['run', `${url}busy`, '-r', '100', '-d', '5m', '--threshold', 'errors<1%', '--abort-on-fail', '--json'],
       options,
     )
     const summary = summaryOf(ended)
@@ -133,7 +110,7 @@ describe.concurrent('exit code of run', () => {
   test('0 when --node-max-in-flight drops iterations, and a warning names that limit', async () => {
     const target = await startTarget('slow')
     try {
-      const limited = ['--node-max-in-flight', '2', '--allow-saturated', '--json']
+      const limited = ['--node-max-in-flight', '2', '--json']
       const ended = await runCli(['run', target.url, '-r', '500', '-d', '2s', ...limited], options)
       expect(summaryOf(ended).ending.warnings[0].text).toMatch(
         /a node allows only 2 iterations in progress.*--node-max-in-flight/,
@@ -177,7 +154,7 @@ test('exit code 2 for a task file with errors, which are all printed at once wit
 })
 
 test('run prints no ANSI codes when piped, and one plain progress line every 5 s to stderr', async () => {
-  const ended = await runCli(['run', url, '-r', '50', '-d', '5s', '--allow-saturated'], options)
+  const ended = await runCli(['run', url, '-r', '50', '-d', '5s'], options)
   expect(ended.stdout + ended.stderr).not.toMatch(/\x1b\[/)
   expect(ended.stderr).toMatch(/^00:05 run [\d.]+\/50 req\/s/m)
   expect(ended.stdout).toContain('FINISHED')

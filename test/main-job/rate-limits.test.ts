@@ -11,7 +11,7 @@ async function run(task: object, ...flags: string[]) {
   onTestFinished(() => folder.remove())
   writeFileSync(join(folder.path, 'task.json'), JSON.stringify(task))
   const options = { cwd: folder.path, dataDir: join(folder.path, 'data') }
-  return runCli(['run', 'task.json', '--timeout', PATIENT, '--allow-saturated', '--json', ...flags], options)
+  return runCli(['run', 'task.json', '--timeout', PATIENT, '--json', ...flags], options)
 }
 
 const rateLimits = { api: { rate: '1/h' } }

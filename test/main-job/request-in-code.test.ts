@@ -50,7 +50,7 @@ test('code signs what is sent, or says that a text cannot stand for it', async (
     step('binary', { bodyFile: 'five.bin' }, digest('toString')),
   ]
 
-  const { sent, output } = await stampede('run --allow-saturated', { steps })
+  const { sent, output } = await stampede('run', { steps })
 
   expect(Object.keys(sent)).toEqual(['text', 'form', 'gbk', 'parts', 'file'])
   for (const wire of Object.values(sent))
@@ -88,7 +88,7 @@ test('code sends bytes, gives a request a body, adds a part and sets cookies', a
     step('cookies', {}, cookies),
   ]
 
-  const { code, sent } = await stampede('run --allow-saturated', { steps })
+  const { code, sent } = await stampede('run', { steps })
 
   expect([code, ...[...'abcde'].map((name) => bodyOf(sent[name]))]).toEqual([0, ...Array(5).fill('\x01\xc8\x03')])
   expect([bodyOf(sent.none), gunzipSync(Buffer.from(bodyOf(sent.gzip), 'latin1')).toString()]).toEqual(['tea', 'tea'])

@@ -35,12 +35,7 @@ async function given(files: Record<string, string>) {
   }
   const options = { dataDir: join(place.path, 'data'), cwd: folder, env: { BASE: target } }
   const start = (...args: string[]) => startCli(['run', ...args], options)
-  return {
-    folder,
-    counts,
-    start,
-    run: (...args: string[]) => runCommand(['run', ...args, '--allow-saturated'], options),
-  }
+  return { folder, counts, start, run: (...args: string[]) => runCommand(['run', ...args], options) }
 }
 
 const SHOP = {

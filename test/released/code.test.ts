@@ -29,7 +29,7 @@ test.each(CASES)('$file of release $release still sends the same requests', asyn
     const text = readFileSync(sample(`code/${name}`), 'utf8')
     writeFileSync(join(folder.path, name), text.replaceAll(SAMPLE_HOST, new URL(url).host))
   }
-  const flags = ['--users', '1', '--iterations', '2', '--allow-saturated', '--json']
+  const flags = ['--users', '1', '--iterations', '2', '--json']
   const ended = await runCli(['run', join(folder.path, file), ...flags], { dataDir: join(folder.path, 'data') })
   expect([ended.code, summaryOf(ended).errors]).toEqual([0, []])
   const sent = seen.map(({ method, path, headers, body }) =>

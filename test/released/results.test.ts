@@ -57,7 +57,6 @@ describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampl
           '2s',
           '--threshold',
           'p99<60s',
-          '--allow-saturated',
           '--check',
           'status == 200',
           '--json',

@@ -5,9 +5,9 @@ import { runCommand } from '../../support/command.ts'
 import { rightsProbe } from '../../support/rights-probe.ts'
 
 test.each([
-  ['run', ['--allow-saturated']],
+  ['run', []],
   ['try', []],
-  ['capacity', ['--hold', '1s', '--ceiling', '2', '--allow-saturated']],
+  ['capacity', ['--hold', '1s', '--ceiling', '2']],
 ])(
   'in "stampede %s", code can neither read a file, nor start a program, nor reach a foreign host',
   async (command, flags) => {

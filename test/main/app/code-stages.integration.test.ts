@@ -183,7 +183,7 @@ test('a thread group of only scripts is not reported as skipped', async () => {
   const file = join(folder(), 'plan.jmx')
   writeFileSync(file, plan({}, scripts, group({}, http('Read', 'GET /${__P(n,0)}', address))))
   for (const command of [
-    ['run', file, '--allow-saturated'],
+    ['run', file],
     ['try', file],
   ]) {
     const { code, stdout } = await runCommand(command, { dataDir: folder() })

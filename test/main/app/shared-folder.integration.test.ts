@@ -148,7 +148,7 @@ test('a capacity search that is stopped during a setup ends as stopped, not as f
 
 test('an app names a damaged run that a list has met, without waiting for a run', async () => {
   const { app, api, dataDir, url } = await openApp()
-  await runCli(['run', url, '-c', '1', '-n', '1', '--allow-saturated'], { dataDir })
+  await runCli(['run', url, '-c', '1', '-n', '1'], { dataDir })
   const [{ id }] = await api['run.list']({})
   const notices: string[] = []
   app.on('notice', ({ sentence }) => notices.push(JSON.stringify(sentence)))

@@ -22,7 +22,7 @@ async function site(places = {}) {
 async function run(args, files = {}) {
   const cwd = folderWith(files)
   const outputs = ['-o', 'r.json', '-o', 'r.md', '-o', 'r.html', '--request-log', 'log.csv']
-  const ended = await runCommand(['run', ...args, ...outputs, '--allow-saturated'], { dataDir: join(cwd, 'data'), cwd })
+  const ended = await runCommand(['run', ...args, ...outputs], { dataDir: join(cwd, 'data'), cwd })
   expect(ended.code, ended.stderr).toBe(0)
   const [json, markdown, html, log] = ['r.json', 'r.md', 'r.html', 'log.csv'].map((name) =>
     readFileSync(join(cwd, name), 'utf8'),

@@ -30,7 +30,7 @@ function write(files: Record<string, string>): void {
 }
 const read = (name: string): Buffer => readFileSync(join(folder.path, name))
 const run = (words: string, env = {}): Promise<Ended> =>
-  runCommand(['run', ...words.split(' '), '--allow-saturated'], { dataDir: folder.path, cwd: folder.path, env })
+  runCommand(['run', ...words.split(' ')], { dataDir: folder.path, cwd: folder.path, env })
 
 test('a broken script shows its traffic, whole lines with their levels, and the exception with its callers', async () => {
   write({

@@ -105,7 +105,7 @@ describe('stampede run script.js', () => {
       export const options = { thresholds }
       export default () => {}
       export const handleSummary = ({ metrics }) => ({ stdout: JSON.stringify(metrics) })`
-    const { code, stdout, stderr } = await run(script, ['--allow-saturated'])
+    const { code, stdout, stderr } = await run(script)
     expect([code, stderr]).toEqual([0, expect.stringContaining('Nothing was measured')])
     expect(JSON.parse(stdout)).toMatchObject({
       errors: { type: 'counter', values: { count: 0 }, thresholds: { 'count<1': { ok: true } } },
@@ -204,7 +204,7 @@ describe('stampede run script.js', () => {
       if (${condition}) throw new Error('No account for ' + __ENV.API_KEY)
       export const options = ${options}
       export default () => sleep(1)`
-    const { code, stdout, stderr } = await run(script, ['--json', '--allow-saturated'], { API_KEY: 'k3y-of-the-shop' })
+    const { code, stdout, stderr } = await run(script, ['--json'], { API_KEY: 'k3y-of-the-shop' })
     expect(stdout + stderr).toContain('a.js:2: No account for ')
     expect(stdout + stderr).not.toContain('k3y-of-the-shop')
     expect(code).toBe(exitCode)
@@ -224,7 +224,7 @@ describe('stampede run script.js', () => {
       const pass = (at) => check(1, { one: true }, { at })
       ${stages}
       export default () => pass('run')`
-    const summary = summaryOf(await run(script, ['--json', '--allow-saturated']))
+    const summary = summaryOf(await run(script, ['--json']))
     expect(endingText(summary)).toBe(
       `All 2 thresholds are met. The script sent no request. Its log may show why.${remark}`,
     )

@@ -51,7 +51,7 @@ test('the code and the runs survive a restart, and the runs also a new code', as
   expect(readJoinCode(code).address).toBe(`rediss://127.0.0.1:${port}`)
   expect(statSync(join(dataDir, 'host')).mode & 0o777).toBe(0o700)
   const { url, seen } = await serve()
-  const { run, requests } = summaryOf(await withCode(code, `run ${url} -r 20 -n 10 --allow-saturated --json`))
+  const { run, requests } = summaryOf(await withCode(code, `run ${url} -r 20 -n 10 --json`))
   expect([requests.sent, seen.length]).toEqual([10, 10])
   const history = async (one: string): Promise<unknown> => JSON.parse((await withCode(one, 'history --json')).stdout)
   const first = await stop(host)
@@ -152,7 +152,7 @@ test('a console with --no-local-load is no worker, and sends nothing', async () 
     started('worker --name w1', folder(), /joined/, env),
   ])
   const { url, seen } = await serve()
-  const run = `run ${url} -r 20 -n 20 --no-local-load --allow-saturated --json`
+  const run = `run ${url} -r 20 -n 20 --no-local-load --json`
   const summary = summaryOf(await withCode(code, `${run} --workers 1`))
   expect([summary.nodes.map(({ name }) => name), seen.length]).toEqual([['w1'], 20])
   expect(await withCode(code, `${run} --workers 2 --workers-timeout 2s`)).toMatchObject({ code: 3 })

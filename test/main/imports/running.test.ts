@@ -31,7 +31,7 @@ async function run(file: string | object, ...flags: string[]) {
       .replaceAll('BASE', base)
       .replaceAll('PORT', new URL(base).port),
   )
-  const args = ['run', path, '-c', '1', '-n', '1', '--allow-saturated', ...flags]
+  const args = ['run', path, '-c', '1', '-n', '1', ...flags]
   return { sent, ...(await runCommand(args, { dataDir: folder.path })) }
 }
 

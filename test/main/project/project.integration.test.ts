@@ -200,7 +200,7 @@ steps:
       PASSWORD: 'hunter2@body',
       E: 'hunter2-env',
     }
-    await runCli(['run', 'shop.yaml', '--allow-saturated', '--data-dir', `${dataDir}2`], { dataDir, cwd: root, env })
+    await runCli(['run', 'shop.yaml', '--data-dir', `${dataDir}2`], { dataDir, cwd: root, env })
     expect(seen).toEqual([seen[0], seen[0], seen[0]])
     await api['project.close']({})
     expect(await list()).toEqual([])

@@ -61,11 +61,7 @@ test('async generators and for await, which k6 lacks, wait for blocking calls to
 test.each(Object.entries(CONNECTIONS))('%s', async (_, one) => {
   const cwd = folderWith(filesOf(one))
   const seen = await seenDuring(async (env) => {
-    const { code, stdout, stderr } = await runCommand(['run', ENTRY, '--allow-saturated'], {
-      cwd,
-      env,
-      dataDir: join(cwd, 'data'),
-    })
+    const { code, stdout, stderr } = await runCommand(['run', ENTRY], { cwd, env, dataDir: join(cwd, 'data') })
     expect(code, stdout + stderr).toBe(0)
   })
   expect(seen).toEqual([one.seen])

@@ -27,7 +27,7 @@ async function run(task: string, flags: string[] = [], env = {}) {
   })
   const origin = `http://127.0.0.1:${await portOf(closing(server))}`
   writeFileSync(join(folder.path, 'task.yaml'), task.replaceAll('URL', origin))
-  const words = ['run', 'task.yaml', '--json', '--allow-saturated', ...flags]
+  const words = ['run', 'task.yaml', '--json', ...flags]
   const ended = await runCommand(words, { dataDir: join(folder.path, 'data'), cwd: folder.path, env })
   return { ...ended, received }
 }

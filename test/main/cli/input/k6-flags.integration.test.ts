@@ -168,7 +168,7 @@ test('K6_INSECURE_SKIP_TLS_VERIFY overrides a task file', async () => {
 
 test('an error in teardown() is not followed by the verdict of a run that has passed', async () => {
   const path = written({ 'a.js': "export default () => {}\nexport function teardown() { throw new Error('broken') }" })
-  const { code, stderr } = await run([path('a.js'), '--no-summary', '--quiet', '--allow-saturated'])
+  const { code, stderr } = await run([path('a.js'), '--no-summary', '--quiet'])
   expect([code, stderr]).toEqual([
     107,
     expect.stringMatching(/^error: broken\n +at teardown.*\n.*broken.*\n ✕ FAILED .*broken\n.*sent no request.*\n$/),
@@ -184,7 +184,7 @@ const STAGES = `export const options = { thresholds: { iterations: ['count>5'] }
 test('a quiet run prints what the script logs, and why it has failed', async () => {
   const path = written({ 'a.js': STAGES })
   const { code, stdout, stderr } = await run(
-    ['-q', path('a.js'), '--summary-trend-stats', 'avg, p(99)', '--no-usage-report', '--allow-saturated'],
+    ['-q', path('a.js'), '--summary-trend-stats', 'avg, p(99)', '--no-usage-report'],
     { OF_SYSTEM: 'set', K6_SUMMARY_EXPORT: path('export.json') },
   )
   expect([code, stdout]).toEqual([99, 'avg|p(99)'])
@@ -197,7 +197,7 @@ test('a quiet run prints what the script logs, and why it has failed', async () 
 test('the flags for the internals of k6 are accepted, and only those that users would miss are named', async () => {
   const path = written({ 'a.js': 'export const options = { httpDebugRedact: true }; export default () => {}' })
   const flags = ['--http-debug-redact', '--type', 'js', '-t', 'js', '--traces-output=otel', '--profiling-enabled']
-  const { code, stderr } = await run([path('a.js'), ...flags, '--allow-saturated'], { K6_HTTP_DEBUG_REDACT: 'true' })
+  const { code, stderr } = await run([path('a.js'), ...flags], { K6_HTTP_DEBUG_REDACT: 'true' })
   expect(code).toBe(0)
   expect(stderr).toMatch(/--traces-output/)
   expect(stderr).not.toMatch(/redact|--type/i)
@@ -206,7 +206,7 @@ test('the flags for the internals of k6 are accepted, and only those that users 
 test('flags switch off setup(), teardown(), thresholds, the summary and the environment', async () => {
   const path = written({ 'a.js': STAGES, 'task.yaml': 'script: a.js\nthresholds: [iterations>7]' })
   const off = ['--no-setup', '--no-teardown', '--no-thresholds', '--no-summary', '--include-system-env-vars=false']
-  const ended = await run([path('task.yaml'), ...off, '--quiet', '--allow-saturated'], { OF_SYSTEM: 'set' })
+  const ended = await run([path('task.yaml'), ...off, '--quiet'], { OF_SYSTEM: 'set' })
   expect(ended).toMatchObject({
     code: 0,
     stdout: '',
@@ -260,7 +260,7 @@ test('tlsAuth sends a client certificate, and no secret of the options is in a r
       }
       export default () => { http.get('https://www.shop.test/') }`,
   })
-  const words = [path('a.js'), '--insecure-skip-tls-verify', '--allow-saturated']
+  const words = [path('a.js'), '--insecure-skip-tls-verify']
   const { code, stderr } = await run([...words, '-o', `html=${path('report.html')}`], { PASS: 'sesame' })
   expect([code, seen], stderr).toEqual([0, [[true, 'k6 sesame']]])
   const { stdout } = await run([...words, '--explain'], { PASS: 'sesame' })

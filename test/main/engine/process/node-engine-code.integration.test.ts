@@ -90,7 +90,7 @@ test('in a run and in a try, steps with code can do all that plain steps can', a
     `2.0 /Tea/green/1 Bearer abc ${LARGE}`,
     'message Tea',
   ]
-  const ran = await stampede('run', '--json', '--allow-saturated', '--request-log', join(path, 'log.jsonl'))
+  const ran = await stampede('run', '--json', '--request-log', join(path, 'log.jsonl'))
   expect(summaryOf(ran)).toMatchObject({ errors: [], ledger: { completed: 1, failed: 0 } })
   expect(seen.splice(0)).toEqual(expected)
   expect(readFileSync(join(path, 'log.jsonl'), 'utf8')).toContain('/page/ann')
@@ -118,7 +118,7 @@ test('scenarios with and without code run together, and only the command prints 
       },
     },
   })
-  const ended = await stampede('run', '--json', '--allow-saturated')
+  const ended = await stampede('run', '--json')
   expect(seen.map(({ path }) => path).sort()).toEqual(['/coded', '/create', '/delete', '/plain'])
   expect(ended.stderr.match(/^\w+ •••$/gm)).toEqual(['setup •••', 'iteration •••', 'teardown •••'])
   expect(summaryOf(ended).scriptLog).toBeUndefined()
