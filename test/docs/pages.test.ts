@@ -75,15 +75,14 @@ test('only the pages on versions mention other releases', () => {
   ])
 })
 
-test('the changelog begins with this version, and each release has its date and short lists', () => {
+test('the changelog begins with this version, and each release has its date, its upgrade and at most seven highlights', () => {
   const sections = read('CHANGELOG.md').text.split(/^## /m).slice(1)
   const releases = sections.filter((section) => !section.startsWith('Unreleased\n'))
   expect(releases[0]).toMatch(`${JSON.parse(read('package.json').text).version} (`)
   for (const release of releases) {
-    const items = (title: string) => found(release.split(`### ${title}\n`)[1]?.split('\n#')[0] ?? '', /^(-|\d+\.) /gm)
-    expect(release).toMatch(/^\S+ \(\d{4}-\d\d-\d\d\)\n\n### Highlights\n/)
-    expect(items('Highlights').length).toBeLessThanOrEqual(7)
-    expect(items('What you must do').length).toBeLessThanOrEqual(10)
+    expect(release).toMatch(/^\S+ \(\d{4}-\d\d-\d\d\)\n\n### /)
+    expect(found(release, /^### (.*)/gm)).toEqual(['Upgrade', 'Highlights'])
+    expect(found(release.split('### Highlights\n')[1]!, /^(-) /gm).length).toBeLessThanOrEqual(7)
   }
 })
 
