@@ -2,8 +2,8 @@ import type { WarningKind } from '../../src/shared/results/ending.ts'
 
 const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
   task: [
-    'A threshold, a monitor or a part of an imported file was left out, or [a part of the load missed its environment](environments.md#where-the-load-goes).',
-    '`--explain` shows these warnings without sending anything.',
+    'A threshold, a monitor or a part of an imported file was left out, [a part of the load missed its environment](environments.md#where-the-load-goes), or the run went on after a failed step of the setup or teardown.',
+    '`--explain` shows what is known before the run, without sending anything.',
   ],
   errors: [
     'More than 5 % of the iterations failed, and no threshold has judged these failures.',
@@ -13,13 +13,9 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'A generator was [paused](results.md#pauses-of-the-generator).',
     'Keep the machine awake, or let a [worker](../guide/several-machines.md) send the load.',
   ],
-  cancelled: [
-    'More than 5 % of the iterations were cancelled at the planned end.',
-    'Let the run last several times as long as an iteration. In a script, raise `gracefulStop`.',
-  ],
   'cut-short': [
-    '`cutOff` or a [rate limit](flow.md#limit-the-rate) ended more than half of the iterations before their last step.',
-    'Let the run last several times as long as an iteration, with its waits. Check that its loops end.',
+    'The end of the load cancelled more than 5 % of the iterations. Or `cutOff` or a [rate limit](flow.md#limit-the-rate) ended more than half of them before their last step.',
+    'Let the run last several times as long as an iteration, and check that its loops end. In a script, raise `gracefulStop`.',
   ],
   'rate-limit': [
     'The load outlasted the stages of a [rate limit](flow.md#limit-the-rate).',
@@ -27,15 +23,11 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
   ],
   'load-raised': [
     'Iterations of a script failed before their `sleep()`, so their users sent more load than planned.',
-    'Mend the exception, or call `sleep()` in a `finally` block.',
-  ],
-  'users-not-started': [
-    'The iterations or unique rows were used up before the ramp had started all users.',
-    'Add rows, shorten the ramp, or use `iterationsPerUser`.',
+    'Mend the exception, or set `minIterationDuration`.',
   ],
   'users-idle': [
-    'In a cluster, a machine started late, or finished its part of the iterations or unique rows before the others.',
-    'After a late start, add a `warmup`. Otherwise end the run by a `duration` with enough rows, or use machines that are equally fast and near.',
+    'The iterations or unique rows were used up before all users had started, or on one machine long before the others. Or a machine started late.',
+    'Add rows, shorten the ramp, or use `iterationsPerUser` or a `duration`. After a late start, add a `warmup`.',
   ],
   'users-added': [
     'A rate needed more users than `preAllocatedVUs`, for which k6 would have dropped iterations.',
@@ -52,10 +44,6 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
   'cleanup-missed': [
     '[Cleanup steps](steps.md#clean-up) failed or could not run, or a request that creates a record got no response, or one without its id.',
     'Look for records of the run on the target. The errors of the step show why it failed.',
-  ],
-  'empty-iterations': [
-    'Some iterations sent no request, so the share of failures among the others is higher.',
-    '`stampede try` shows which path an iteration takes.',
   ],
   queue: [
     'Users found a [queue](flow.md#pass-values-between-users) empty, or it was full.',
@@ -90,8 +78,8 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'Correct the error that the warning names, or [check the address](../guide/troubleshooting.md#requests-fail).',
   ],
   'connections-lost': [
-    'The server or the network ended [connections that users held](held-connections.md), or they were silent for longer than `maxSilence`.',
-    'The errors name the reasons. To fail such a run, add `stream.lost < 1`. That does not cover the other causes of this warning: losses in the warm-up, a measured time without any connection, and users who closed theirs to move to another node (`requests.movedUsers`). For the first two, add a minimum for `stream.open`.',
+    '[Held connections](held-connections.md) were lost or silent for longer than `maxSilence`, none was open in the measured time, or users closed theirs to move to another node.',
+    'The errors name the reasons. To fail such a run, add `stream.lost < 1`. It does not count losses in the warm-up, so add a minimum for `stream.open` too.',
   ],
   'empty-streams': [
     'No streamed response contained anything, or no message arrived on connections with `hold`.',
@@ -114,8 +102,8 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'Give it a [threshold](checks.md#thresholds), or use `each transaction: p95 < 1s`.',
   ],
   'failed-steps': [
-    'Steps with `onFailure: continue` failed, and have no threshold.',
-    'Add one for the step: `login: errors < 1%`.',
+    'Steps failed that the error rate does not count: those with `onFailure: continue`, `once: leave` or `once: teardown`. After the last two, sessions or test data may be left.',
+    '`stampede try` shows the response. To judge a step with `continue`, add a threshold such as `login: errors < 1%`.',
   ],
   interrupted: [
     'Something [took load from the run or ended it](cluster.md#how-a-run-is-cut-short), but little was lost, or the verdict names an earlier cause.',
@@ -129,17 +117,9 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'The teardown is still running, or the process that started the run ended before it.',
     'If it has ended, remove the test data yourself.',
   ],
-  'teardown-step-failed': [
-    'A step with `once: teardown` failed.',
-    'Test data may be left. `stampede try` shows the response.',
-  ],
-  'failed-so-far': [
-    'Another machine [stopped the run or lowered its load](cluster.md#how-a-run-is-cut-short), and what was measured would have failed it.',
-    'Repeat the run for a verdict.',
-  ],
   'earlier-failure': [
-    '`teardown()` failed in a run that had not passed anyway.',
-    'Mend both; `ending.causeOfLoad` names the first failure.',
+    'The run had not passed before its `teardown()` failed, or before it was [interrupted](cluster.md#how-a-run-is-cut-short). The headline names the later cause, and the warning the earlier one.',
+    'Mend both, and repeat the run.',
   ],
   monitor: [
     'A [monitor](monitors.md) was down, slow, too large or not allowed, or had no known series; once per monitor.',

@@ -259,22 +259,10 @@ export const BY_CAUSE: Record<Cause, Row> = {
 
 const warned = { ...passed, label: 'Passed with warnings', junit: ['skipped'] }
 
-/** Runs that meet their thresholds, by the kind of their only warning. `says` is the text of the warning. */
+/** Runs that meet their thresholds, by the kind of their only warning, which further words can follow. `says` is the text of the warning. */
 export const BY_WARNING: Record<string, Row> = {
   errors: { ...warned, path: '/500', says: /error rate was 100%/ },
   interrupted: { ...warned, fault: () => interrupted('redis-disk'), says: /could not write to its disk/ },
-  'empty-iterations': {
-    ...warned,
-    path: '/500',
-    task: {
-      request: undefined,
-      load: { connections: 1, requests: 4 },
-      steps: [{ name: 'a', request: { url: 'URL' } }],
-      flow: [{ count: 'n' }, { if: 'step.n == 2', do: ['a'] }, { pause: '0s' }],
-      thresholds: ['errors >= 100%'],
-    },
-    says: /3 of 4 iterations sent no request. Of the others, 100% failed/,
-  },
   queue: {
     ...warned,
     task: {
@@ -353,7 +341,7 @@ export const BY_WARNING: Record<string, Row> = {
     fault: keptUp,
     says: /more than the users in preAllocatedVUs/,
   },
-  'users-not-started': {
+  'users-idle': {
     ...warned,
     task: { load: { users: 2, iterations: 1, ramp: '2m' } },
     says: /1 of 2 users never started/,
@@ -404,7 +392,7 @@ export const BY_WARNING: Record<string, Row> = {
     script: `${options({ thresholds: { iterations: ['count>0'] } })}export default function () {}`,
     says: /sent no request/,
   },
-  'teardown-step-failed': {
+  'failed-steps of the teardown': {
     ...warned,
     task: {
       request: undefined,

@@ -135,11 +135,11 @@ test('a level of a search that the target falls behind has failed everywhere, al
   )
 })
 
-test.each(Object.keys(BY_WARNING))('a run with the warning %s is amber everywhere, and ends with 0', (kind) =>
-  expectEverywhere(BY_WARNING[kind], {
+test.each(Object.keys(BY_WARNING))('a run with the warning %s is amber everywhere, and ends with 0', (name) =>
+  expectEverywhere(BY_WARNING[name], {
     outcome: 'passed-with-warnings',
     cause: 'thresholds-met',
-    warnings: [{ kind }],
+    warnings: [{ kind: name.split(' ')[0] }],
   }),
 )
 

@@ -109,7 +109,7 @@ test.each([false, true])('a stop by another machine hides no failed threshold; s
 
   expect(ending).toMatchObject({
     cause: 'stopped-by-other',
-    warnings: [{ kind: 'failed-so-far', text: expect.stringContaining('requests<1') }],
+    warnings: [{ kind: 'earlier-failure', text: expect.stringContaining('requests<1') }],
   })
 })
 

@@ -100,7 +100,7 @@ function skippedCases(summary: Summary): TestCase[] {
   return [
     ...(stop === null ? [] : [{ name: 'the run reached its end', message: stop }]),
     ...warnings
-      .filter(({ kind }) => kind !== 'stopped' && kind !== 'earlier-failure')
+      .filter(({ kind }) => kind !== 'stopped')
       .map(({ kind, scenario, text }) => ({
         name: `${scenario === undefined ? '' : `${scenario}: `}warning: ${kind}`,
         message: text,

@@ -90,23 +90,18 @@ export const WARNING_KINDS = [
   'stopped',
   /** An interruption that the verdict does not name. */
   'interrupted',
-  /** The run would have failed, but its verdict names an interruption. */
-  'failed-so-far',
   'paused',
   'rate-not-reached',
   'errors',
-  'cancelled',
   'cut-short',
   'rate-limit',
   'slow-part',
   'pacing-missed',
   'cleanup-missed',
-  'empty-iterations',
   'queue',
   'users-late',
   'users-held-back',
   'users-idle',
-  'users-not-started',
   'users-added',
   'load-raised',
   'refresh-refused',
@@ -121,13 +116,12 @@ export const WARNING_KINDS = [
   'extra-replies',
   'failed-steps',
   'teardown-missing',
-  'teardown-step-failed',
   'baseline',
   'monitor',
   'request-log',
   /** A part of the task was left out, or its load went to a server that the environment does not mention. */
   'task',
-  /** The load had not passed either, before the teardown failed. */
+  /** The load had not passed, but the headline names a later interruption or the teardown. */
   'earlier-failure',
 ] as const
 

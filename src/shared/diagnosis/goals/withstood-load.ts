@@ -16,7 +16,7 @@ const MIN_RESPONSES = 20
 const MIN_BAD = 3
 /** The time that a load needs at least to show its effect. */
 const SETTLE_MS = 3000
-/** With these warnings, the target did not get the load that was planned. */
+/** With these warnings, the target did not get the load that was planned. Only stored results have the first. */
 const OTHER_LOAD: ReadonlySet<string> = new Set(['users-not-started', 'users-held-back', 'users-idle'])
 
 /**

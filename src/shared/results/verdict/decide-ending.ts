@@ -93,7 +93,7 @@ function withMark(judged: Judged, reason: string): Judged {
 function withTeardown(judged: Judged, { failure, failedSteps }: TeardownResult): Judged {
   const warnings = [
     ...judged.warnings.filter(({ kind }) => kind !== 'teardown-missing'),
-    ...failedSteps.map((reason) => warning('teardown-step-failed', reason)),
+    ...failedSteps.map((reason) => warning('failed-steps', reason)),
   ]
   if (failure === null) return { ...judged, warnings }
   return {

@@ -56,7 +56,7 @@ export function interruptedBy(interruption: Interruption): Pick<Judged, 'cause' 
 
 /** Keeps a failure in sight whose verdict an interruption has replaced. */
 export function failedSoFar({ verdict, sentence }: Pick<Judged, 'verdict' | 'sentence'>): Warning[] {
-  return verdict === 'failed' ? [warning('failed-so-far', sentence)] : []
+  return verdict === 'failed' ? [warning('earlier-failure', sentence)] : []
 }
 
 export function interruptionText({ atMs, cause, machine, reason = '' }: Interruption): Message {

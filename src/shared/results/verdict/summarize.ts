@@ -25,7 +25,7 @@ import type { Ledger, Point, RunEvent, Summary } from '../summary.ts'
 import { smallDelayOf, wereGeneratorsHealthy } from './doubt.ts'
 import type { Evidence, JudgedThreshold } from '../counting/figures/evidence.ts'
 import type { MeasuredRun, RunFigures } from '../counting/figures/run-figures.ts'
-import { warningsOn, withLiveErrors, type WarningInput } from './warnings.ts'
+import { dilutedErrors, warningsOn, withLiveErrors, type WarningInput } from './warnings.ts'
 import type { RunView } from '../run.ts'
 import { liveVerdict, verdictOf, type LiveVerdict } from './verdict.ts'
 import { decideEnding, warning, type Judged } from './decide-ending.ts'
@@ -288,6 +288,7 @@ function judge(
     remarks: [
       ...(delay === null ? [] : [texts({ text: delay })]),
       ...absent.remarks,
+      ...(isScenario ? [] : dilutedErrors(results)),
       ...(isScenario || status === 'failed' ? [] : missingLoad(evidence)),
       ...lostStarter(events, nodes.length),
       ...(hasScenarios(run.spec) ? [] : endlessResponses({ spec: onlyWorkload(run.spec), results })),

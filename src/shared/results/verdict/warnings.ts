@@ -2,14 +2,14 @@ import { count, elapsed, percent } from '../../format.ts'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { msg } from '../../messages/en/results.ts'
 import { msg as socketMsg } from '../../messages/en/sockets.ts'
-import type { Message } from '../../messages/message.ts'
+import { texts, type Message } from '../../messages/message.ts'
 import { hasTeardown } from '../../task/stored/large-texts.ts'
 import { hasStepCode } from '../../task/code.ts'
 import { holdsConnections } from '../../task/steps/hold.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { formatThreshold, holds, type Threshold } from '../../task/thresholds/threshold.ts'
-import { CAUSES, type Cause, type Warning, type WarningKind } from '../ending.ts'
+import { CAUSES, type Cause, type Remark, type Warning, type WarningKind } from '../ending.ts'
 import type { Summary } from '../summary.ts'
 import { isSuccess, warning } from './decide-ending.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/figures/evidence.ts'
@@ -68,14 +68,13 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['connections-lost', ofWorkload(missingConnections)],
   ['connections-lost', ofWorkload(movedUsers)],
   ['errors', manyErrors],
-  ['empty-iterations', dilutedErrors],
   ['slow-part', ({ results }) => slowPart(results.thresholds)],
   // A scenario does not know the thresholds of its run, which adds this warning.
   [
     'slow-part',
     ({ spec, results, isScenario }) => (isScenario ? null : slowLogin(spec, results.steps, results.thresholds)),
   ],
-  ['cancelled', manyCancelled],
+  ['cut-short', ofWorkload(manyCancelled)],
   ['cut-short', ofWorkload(mostlyCutShort)],
   ['rate-limit', ofWorkload(outlastedStages)],
   ['only-redirects', onlyRedirects],
@@ -83,7 +82,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['pacing-missed', ofWorkload(missedPacing)],
   ['users-late', ofWorkload(lateForMoment)],
   ['users-held-back', ofWorkload(slowedUsers)],
-  ['users-not-started', ofWorkload(unstartedUsers)],
+  ['users-idle', ofWorkload(unstartedUsers)],
   ['users-added', ofWorkload(unplannedUsers)],
   ['load-raised', ofWorkload(raisedByFailures)],
   ['refresh-refused', ofWorkload(refusedRefreshes)],
@@ -143,17 +142,20 @@ function unansweredScript({ cause, evidence }: WarningInput): Message | null {
   return isHidden ? noResponse(evidence) : null
 }
 
-function manyErrors({ cause, evidence: { thresholds, totals, responses } }: WarningInput): Message | null {
-  const { failed, completed } = totals
-  if (failed <= SIGNIFICANT_SHARE * completed || responses === 0 || cause === 'error-limit') return null
-  return thresholds.some(judgesErrors) ? null : msg('warning.errors', { errors: shownErrors(totals) })
+/** Like a threshold on errors, it leaves out the iterations that sent no request. */
+function manyErrors({ cause, evidence: { thresholds, totals, responses }, results }: WarningInput): Message | null {
+  const [{ failed, completed, begun = completed }, { emptyIterations: empty = 0 }] = [totals, results.requests]
+  if (failed <= SIGNIFICANT_SHARE * (completed - empty) || responses === 0 || cause === 'error-limit') return null
+  const errorRate = failed / (begun - empty)
+  return thresholds.some(judgesErrors) ? null : msg('warning.errors', { errors: shownErrors({ ...totals, errorRate }) })
 }
 
-function dilutedErrors({ isScenario, results: { requests, ledger } }: WarningInput): Message | null {
+/** Explains why thresholds and warnings have a higher error rate than the figures, which count all iterations. */
+export function dilutedErrors({ requests, ledger }: WarningInput['results']): Remark[] {
   const empty = requests.emptyIterations
-  if (isScenario || empty === undefined || ledger.failed === 0) return null
+  if (empty === undefined || ledger.failed === 0) return []
   const errors = percent(ledger.failed / (ledger.completed - empty))
-  return flowMsg('iterations.empty', { n: count(empty), completed: count(ledger.completed), errors })
+  return [texts({ text: flowMsg('iterations.empty', { n: count(empty), completed: count(ledger.completed), errors }) })]
 }
 
 /**
@@ -181,7 +183,7 @@ export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolea
 }
 
 /** A request that hangs until the end of the run is neither an error nor a slow response. */
-function manyCancelled({ results: { ledger, requests }, stoppedAtMs, cause }: WarningInput): Message | null {
+function manyCancelled({ results: { ledger, requests }, stoppedAtMs, cause }: WorkloadInput): Message | null {
   const [cancelled, { started }] = [ledger.cancelled - (requests.unsentAtEnd ?? 0), ledger]
   if (stoppedAtMs !== null || !isSuccess(cause) || cancelled <= SIGNIFICANT_SHARE * started) return null
   return msg('warning.cancelled', { n: count(cancelled), started: count(started) })

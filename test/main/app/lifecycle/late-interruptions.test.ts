@@ -36,7 +36,7 @@ test('a failed threshold stays in sight', () => {
   const failed: Summary = { ...ended('threshold-failed', STOP), verdict: 'failed' }
 
   expect(withLateInterruption(failed, by('laptop-b')).ending!.warnings).toMatchObject([
-    { kind: 'failed-so-far', text: failed.reason },
+    { kind: 'earlier-failure', text: failed.reason },
   ])
 })
 

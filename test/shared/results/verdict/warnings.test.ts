@@ -112,8 +112,18 @@ test.each([
 
 test.each([
   [50, []],
-  [51, ['cancelled']],
+  [51, ['cut-short']],
 ])('%i cancelled iterations of 1,000 give the warnings %j', (cancelled, kinds) => {
   const { warnings } = summaryOf(spec(LOAD, ['p95<500ms']), { completed: 1000 - cancelled, cancelled }).ending
   expect(warnings.map(({ kind }) => kind).filter((kind) => kind !== 'rate-not-reached')).toEqual(kinds)
+})
+
+test.each([
+  [['p95<500ms'], ['The error rate was 40%. To fail such a run, add a threshold such as errors<1%.']],
+  [['errors<50%'], []],
+])('with %j, iterations without a request neither hide errors nor give a warning', (thresholds, texts) => {
+  const errors = [{ kind: 'check' as const, status: 500, message: '500', count: 40 }]
+  const { ending } = summaryOf(spec(LOAD, thresholds), { failed: 40, emptyIterations: 900, errors })
+  expect(ending.warnings.map(({ text }) => text)).toEqual(texts)
+  expect(ending.remarks).toMatchObject([{ text: expect.stringMatching(/^900 of 1,000 .* Of the others, 40% failed/) }])
 })
