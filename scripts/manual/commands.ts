@@ -15,16 +15,10 @@ export function commandsPage(): string[] {
     '# Commands and flags',
     '[The command line](command-line.md) explains how flags, variables and files combine.',
     'For a k6 script, `-u`, `-q`, `-c` and `-s` have [the meanings of k6](scripts.md#flags-and-environment-variables): virtual users, quiet, a file with options, and a stage of users.',
-    table(
-      ['command', 'does'],
-      commands.map((command) => {
-        const name = nameOf(command)
-        return [`[${code(name)}](#${name.replace(' ', '-')})`, described(name, command.description())]
-      }),
-    ),
-    ...commands.flatMap((command) => [
+    commands.map(linkOf).join(', '),
+    ...commands.flatMap((command, i) => [
       ...usageOf(command),
-      ...(command === run ? groupedFlags(run) : flagsBeside(run, command)),
+      ...(command === run ? groupedFlags(run) : flagsBeside(commands.slice(0, i), command)),
     ]),
     '## Settings of a machine',
     'They can stand in the [configuration file](command-line.md#environment-variables-and-configuration-file).',
@@ -43,12 +37,17 @@ function nameOf(command: Command): string {
   return command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name()
 }
 
+function linkOf(command: Command): string {
+  return `[${code(nameOf(command))}](#${nameOf(command).replace(' ', '-')})`
+}
+
 function usageOf(command: Command): string[] {
   const name = nameOf(command)
+  const usage = `stampede ${name}${command.usage().replace('[options]', '')}`
   const explained = command.registeredArguments.filter(({ description }) => description !== '')
   return [
     `## ${name}`,
-    `\`\`\`text\nstampede ${name} ${command.usage()}\n\`\`\``,
+    `${code(usage)}: ${described(name, command.description())}`,
     ...explained.map((argument) => `${code(argument.name())}: ${described(name, argument.description)}`),
   ]
 }
@@ -61,20 +60,24 @@ function groupedFlags(command: Command): string[] {
   )
 }
 
-/** Flags that mean the same as those of `run` are only named. */
-function flagsBeside(run: Command, command: Command): string[] {
-  const hasSame = (other: Command, option: Option): boolean =>
-    shownFlags(other).some(({ flags, description }) => flags === option.flags && description === option.description)
-  const { own = [], same = [] } = Object.groupBy(shownFlags(command), (option) =>
-    hasSame(run, option) ? 'same' : 'own',
+/** A flag that means the same in an earlier command is only named. */
+function flagsBeside(earlier: readonly Command[], command: Command): string[] {
+  const keyOf = ({ flags, description, defaultValue, envVar }: Option): string =>
+    JSON.stringify([flags, description, defaultValue, envVar])
+  const byHome = Map.groupBy(shownFlags(command), (option) =>
+    earlier.find((other) => shownFlags(other).map(keyOf).includes(keyOf(option))),
   )
-  const lacking = shownFlags(run).filter(({ long }) => !shownFlags(command).some((option) => option.long === long))
   const names = (options: Option[]): string => options.map(({ long }) => code(long)).join(', ')
-  const shared =
-    same.length > lacking.length
-      ? `Also the flags of [\`run\`](#run), except ${names(lacking)}.`
-      : `As for [\`run\`](#run): ${names(same)}.`
-  return [...(own.length > 0 ? [flagTable(own)] : []), ...(same.length > 0 ? [shared] : [])]
+  const shared = earlier.flatMap((home) => {
+    const same = byHome.get(home)
+    if (same === undefined) return []
+    const lacking = shownFlags(home).filter(({ long }) => !shownFlags(command).some((option) => option.long === long))
+    return home.name() === 'run' && lacking.length < same.length
+      ? `Also the flags of ${linkOf(home)}, except ${names(lacking)}.`
+      : `As for ${linkOf(home)}: ${names(same)}.`
+  })
+  const own = byHome.get(undefined)
+  return [...(own === undefined ? [] : [flagTable(own)]), ...(shared.length > 0 ? [shared.join(' ')] : [])]
 }
 
 function flagTable(options: readonly Option[]): string {

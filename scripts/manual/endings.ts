@@ -6,7 +6,7 @@ import { code, table } from './markdown.ts'
 const EXIT_MEANINGS: Record<keyof typeof EXIT, string> = {
   passed: 'passed, or no thresholds were set; also with [warnings](warnings.md)',
   internal: 'internal error',
-  badInput: 'invalid input; nothing was sent',
+  badInput: 'invalid input; nothing was sent. `compare --fail-on worse`: the runs could not be compared',
   couldNotStart:
     'could not start, for example because Redis or the workers were not ready; or code was in an endless loop',
   noResponse: 'no request got a response, or each iteration failed before its first request',

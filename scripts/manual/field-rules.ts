@@ -10,7 +10,6 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
   '../guide/load.md#users-or-a-rate': ['load.rate', 'load.users'],
   'limits.md#load': ['load.maxInFlight'],
   'limits.md#timeouts': ['transport.timeout'],
-  'limits.md#bodies': ['request.upload', 'request.multipart.upload'],
 
   'steps.md': ['steps'],
   'steps.md#extract-values': ['steps.extract'],
@@ -22,7 +21,6 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
   'steps.md#once-per-user': ['steps.once'],
   'steps.md#logged-in-users-at-a-rate': ['load.userPool'],
   'steps.md#log-in-again': ['relogin'],
-  'steps.md#setup-and-teardown': ['steps.values'],
   'steps.md#files-of-a-page': ['steps.embedded'],
 
   'flow.md': ['flow'],
@@ -89,7 +87,6 @@ export const FIELDS_BY_SECTION: Record<string, string[]> = {
   'code.md#where-code-stands': ['code', 'steps.before', 'steps.after', 'steps.groups'],
   'code.md#variables': ['code.variables'],
   'code.md#steps-from-postman': ['steps.postman'],
-  'environments.md#the-file': ['steps.servers', 'code.servers'],
   'scripts.md': ['script', 'scenarios.script'],
   'monitors.md': ['monitors'],
   'tracing.md#traces': ['tracing'],

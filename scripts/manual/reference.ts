@@ -41,14 +41,18 @@ function signalsPage(): string[] {
   ]
 }
 
+/** Each example is described by the comment with which its file begins. */
 function examplesPage(): string[] {
   return [
     '# Examples',
-    'All run against `stampede demo-server`. The app offers them on its first screen and under *Tasks*.',
-    ...EXAMPLES.flatMap(({ name, files: [file] }) => [
-      `## ${name}`,
-      code(`stampede init --example ${name}`),
-      `\`\`\`${file.split('.')[1]}\n${readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8')}\`\`\``,
-    ]),
+    '`stampede init --example NAME` writes an example with the files that it reads, and the app offers them on its first ' +
+      'screen and under *Tasks*. All run against `stampede demo-server`.',
+    ...EXAMPLES.flatMap(({ name, files: [file] }) => {
+      const [comment] = /^(?:(?:#|\/\/) .*\n)+/.exec(
+        readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8'),
+      )!
+      const description = comment.replace(/^\S+ /gm, '').trim().replaceAll('\n', ' ')
+      return [`## ${name}`, `${plain(description)} ([${code(file)}](../../examples/${file}))`]
+    }),
   ]
 }

@@ -19,6 +19,8 @@ type Field = [name: string, schema: Schema]
 
 /** Longer examples would make the tables too wide. */
 const LONGEST_EXAMPLE = 40
+/** The description of a field that users do not write. */
+const FILLED_IN = /\b(?:Set automatically|Set when the|Set by an environment|Filled in when)\b/
 
 /** The fields of a task file, from its JSON Schema. Throws if one has no description. */
 export function taskFieldsPage(task: Schema = taskFileSchema()): string[] {
@@ -36,18 +38,34 @@ export function taskFieldsPage(task: Schema = taskFileSchema()): string[] {
     const inherited = new Set(
       fieldsOf({ scenarios: task, 'scenarios.load': task.properties?.['load'] }[path] ?? {}).map(keyOf),
     )
-    const rows = fieldsOf(schema).flatMap(([name, field]) => {
+    const rules = rulesOf(path)
+    const {
+      own = [],
+      same = [],
+      filled = [],
+    } = Object.groupBy(fieldsOf(schema), (field) => {
+      if (FILLED_IN.test(field[1].description ?? '')) return 'filled'
+      return inherited.has(keyOf(field)) && field[0] !== 'load' ? 'same' : 'own'
+    })
+    const rows = own.map(([name, field]): string[] => {
       const inner = path === '' ? name : `${path}.${name}`
       const label = fieldsOf(field).length === 0 ? code(name) : `[${code(name)}](#${sectionFor(inner, field)})`
-      if (inherited.has(keyOf([name, field])) && name !== 'load') return []
-      const rules = rulesOf(inner)
-      return [[label, meaningOf(inner, field) + (rules === undefined ? '' : ` [Rules](${rules})`)]]
+      const link = rulesOf(inner) === rules ? '' : ` [Rules](${rulesOf(inner)})`
+      return [label, meaningOf(inner, field) + link]
     })
-    const same = fieldsOf(schema).filter((field) => inherited.has(keyOf(field)))
-    page.push(`## ${path || 'Top level'}`, table(['field', 'meaning'], rows))
-    if (same.length > 0) page.push(`As in the task: ${same.map(([name]) => code(name)).join(', ')}.`)
+    page.push(
+      `## ${path || 'Top level'}`,
+      ...(rules === undefined ? [] : [`See the [rules](${rules}).`]),
+      table(['field', 'meaning'], rows),
+      ...listOf('As in the task', same),
+      ...listOf('Set by Stampede', filled),
+    )
   }
   return page
+}
+
+function listOf(title: string, fields: readonly Field[]): string[] {
+  return fields.length === 0 ? [] : [`${title}: ${fields.map(([name]) => code(name)).join(', ')}.`]
 }
 
 /** The fields of an object, of the items of a list or map, and of all their variants. */
@@ -70,5 +88,5 @@ function meaningOf(path: string, { description, examples = [], enum: values = []
   const short = examples.filter(
     (example) => typeof example === 'string' && example.length <= LONGEST_EXAMPLE && !/[\r\n]/.test(example),
   )
-  return short.length === 0 ? text : `${text} Example: ${code(short[0])}.`
+  return short.length === 0 || text.includes(String(short[0])) ? text : `${text} Example: ${code(short[0])}.`
 }

@@ -24,7 +24,9 @@ test('a field leads to its rules, or else to those of the field that contains it
   const rows = taskFieldsPage({ properties }).flatMap((block) => block.split('\n'))
   expect(rows).toContain('| `name` | Name. |')
   expect(rows).toContain('| [`retry`](#stepsretry) | Again. [Rules](steps.md#retry) |')
-  expect(rows).toContain('| `times` | How often. [Rules](steps.md#retry) |')
+  expect(rows.slice(rows.indexOf('## steps.retry'))).toEqual(
+    expect.arrayContaining(['See the [rules](steps.md#retry).', '| `times` | How often. |']),
+  )
 })
 
 test('rules are listed only for fields that exist, and in one place for each', () => {

@@ -321,7 +321,7 @@ function addImport(program: Command, _entries: Entries, done: (code: number) => 
   const command = program
     .command('import')
     .description(
-      'create a task file from a cURL command, HAR, OpenAPI, Postman, Insomnia, JMeter, Artillery, Taurus, k6 options or vegeta targets',
+      'create a task file from a cURL command, HAR, OpenAPI, Postman, Bruno, Insomnia, .http, JMeter, Artillery, Taurus, k6 options or vegeta targets',
     )
     .argument(
       '<file|->',
@@ -589,7 +589,7 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
     .option('-o, --out <file>', 'also write the comparison to an HTML, Markdown or JSON file; repeatable', collect)
     .option('--details', 'also print all figures, and the settings that differ')
     .option('--json', 'print JSON')
-    .option('--fail-on <verdict>', 'worse: exit with code 99 if a run is clearly worse')
+    .option('--fail-on <verdict>', 'worse: exit with code 99 if a run is clearly worse, or 2 if nothing was compared')
     .option(...TOLERANCE, collect)
     .option('--no-color', 'no colours')
     .action(async (wanted: string[], flags: CompareFlags) =>

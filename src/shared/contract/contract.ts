@@ -92,8 +92,8 @@ export interface Api
     scenario?: string | undefined
   }): Promise<Empty>
   /**
-   * Sends one request in the same way as a run would, and stores nothing. `scenario`: the one to try; default: the
-   * first. `allow`: public hosts that the user allows for this one request.
+   * Executes one iteration for each branch, as `stampede try` does, and stores nothing. `scenario`: the one to try;
+   * default: the first. `allow`: public hosts that the user allows for this call.
    */
   'task.tryOnce'(input: {
     spec: unknown

@@ -26,10 +26,9 @@ const EXAMPLES = {
   pauseUntil: '{ pauseUntil: 30s, every: 1m }',
   code: '{ code: { file: total.js }, name: total, onFailure: fail-at-end }',
 }
-const QUEUE = { type: 'string', description: 'The name of the queue.' }
 const VALUE = { type: ['string', 'number', 'boolean'], description: 'A text with variables.' }
 const time = (description: string): object => ({ type: ['string', 'number'], description })
-const NAME = { type: 'string', description: 'Later steps and iterations of the user read the value as {{step.NAME}}.' }
+const named = (description: string): object => ({ type: 'string', description })
 const whole = (description: string): object => ({ type: ['integer', 'string'], description })
 
 /** The JSON Schemas of the fields of each kind. */
@@ -41,8 +40,8 @@ export const ACTION_FIELDS: Record<'pause' | 'rateLimit' | keyof typeof EXAMPLES
     },
   },
   rateLimit: { rateLimit: LIMIT_NAMES_META },
-  set: { set: NAME, value: VALUE },
-  append: { append: { type: 'string', description: 'The list, for example step.messages.' }, value: VALUE },
+  set: { set: named('Sets {{step.NAME}} for the later steps and iterations of the user.'), value: VALUE },
+  append: { append: named('Adds the value to this list, for example step.messages.'), value: VALUE },
   code: {
     code: { description: "JavaScript, with Postman's API pm.", ...CODE_SCHEMA },
     name: {
@@ -56,20 +55,20 @@ export const ACTION_FIELDS: Record<'pause' | 'rateLimit' | keyof typeof EXAMPLES
         'A failed test or an exception fails the iteration. Only stop, the default, next-iteration and stop-user also end it.',
     },
   },
-  put: { put: QUEUE, value: VALUE },
+  put: { put: named('Puts the value into the queue with this name.'), value: VALUE },
   take: {
-    take: QUEUE,
-    as: NAME,
+    take: named('Takes a value from the queue with this name.'),
+    as: named('The user reads the taken value as {{step.NAME}}.'),
     wait: time(
       'If no value comes in this time, the user gives up the rest of its iteration. Default 10s, at most 10m.',
     ),
   },
   pauseUntil: {
-    pauseUntil: time('The time since the start of the run, including its warm-up.'),
+    pauseUntil: time('Waits until this time since the start of the run, including its warm-up.'),
     every: time('Further moments follow at this interval. Users wait for the next one.'),
   },
   count: {
-    count: NAME,
+    count: named('Sets {{step.NAME}} to the next number of a counter.'),
     from: whole('The first number. Default 1.'),
     by: whole('The increment. Default 1.'),
     to: whole('After this number, the counter begins again.'),
