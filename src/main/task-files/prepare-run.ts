@@ -29,7 +29,7 @@ import { copyLocalParts } from './scripts/local-scripts.ts'
 import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
 import { readVariant, type WrittenVariant } from '../../shared/task/schema/variant-fields.ts'
 import { applyVariant } from '../../shared/environments/apply-variant.ts'
-import { requireMeasuredLogins } from '../../shared/task/running/unmeasured-logins.ts'
+import { requireMeasuredSteps } from '../../shared/task/running/unmeasured-steps.ts'
 import { msg } from '../../shared/messages/en/start.ts'
 import { hasVariables, ONCE, parseTemplate } from '../../shared/task/expressions/template-text.ts'
 import { EXPRESSIONS } from '../../shared/task/masking.ts'
@@ -96,7 +96,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
       ? whole
       : chosenScenario(withCommonHeaders(written), flags?.scenario, [])
   const executed = applyVariant({ spec: await withoutImportRecord(spec, flags, warnings), warnings }, variant)
-  if (preparing.purpose !== 'try') requireMeasuredLogins(executed.spec)
+  if (preparing.purpose !== 'try') requireMeasuredSteps(executed.spec)
   const valued = withRunValues(executed.spec)
   requireWritable(valued)
   if (whole.imported?.from === 'openapi') (await import('./fields/number-ids.ts')).requireNumberIds(valued)

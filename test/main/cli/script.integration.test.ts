@@ -27,6 +27,8 @@ function run(text: string, flags: string[] = [], env = {}): ReturnType<typeof ru
   return runCommand(['run', join(own, 'a.js'), ...flags], { dataDir: join(folder.path, 'data'), env })
 }
 
+const SCENARIO = "scenarios: { a: { executor: 'shared-iterations', iterations: 3 } }"
+
 describe('stampede run script.js', () => {
   test.each([
     ["{ vus: __ENV.N, iterations: '6' }", ['-e', 'N=2'], {}, { users: 2, iterations: 6 }],
@@ -36,7 +38,10 @@ describe('stampede run script.js', () => {
     ['{}', [], { K6_VUS: '2' }, { users: 2, iterations: 2 }],
     ['{ iterations: 1 }', [], { K6_VUS: '2', K6_ITERATIONS: '4' }, { users: 2, iterations: 4 }],
     ['{}', ['-i', '3'], { K6_VUS: '2', K6_DURATION: '1h' }, { users: 2, iterations: 3 }],
-    ["{ scenarios: { a: { executor: 'shared-iterations' } } }", [], { K6_VUS: '2' }, { users: 1, iterations: 1 }],
+    [`{ ${SCENARIO} }`, ['--vus', '2', '-i', '4'], {}, { users: 2, iterations: 4 }],
+    [`{ ${SCENARIO} }`, [], { K6_VUS: '2', K6_ITERATIONS: '4' }, { users: 2, iterations: 4 }],
+    [`{ ${SCENARIO} }`, ['--users', '2'], { K6_VUS: '5' }, { users: 2, iterations: 3 }],
+    [`{ ${SCENARIO} }`, ['-c', '2'], {}, { users: 2, iterations: 3 }],
     [
       "{ stages: [{ duration: '1m', target: '9' }] }",
       ['-u', '5'],
@@ -55,23 +60,26 @@ describe('stampede run script.js', () => {
   })
 
   test.each([
-    ['vus: 2,', [], {}, 1, 'vus: No effect beside the scenarios'],
-    ['', [], { K6_VUS: '2' }, 1, 'K6_VUS: No effect beside the scenarios'],
-    ['', ['--vus', '2'], {}, 2, "--vus: This changes the load of the script's scenario"],
-    ['', ['--vus', '2', '-i', '2'], {}, 2, undefined],
-  ])('says what a number of users does beside a scenario: %s %j %j', async (vus, flags, env, users, warning) => {
-    const script = `export const options = { ${vus} scenarios: { a: { executor: 'shared-iterations', iterations: 2 } } }
-      export default () => {}`
-    const { stdout, stderr } = await run(script, [...flags, '--explain'], env)
-    expect(stdout).toContain(`load:\n  users: ${users}\n`)
-    expect(/warning: (.*?)\. k6 would/.exec(stdout + stderr)?.[1], stdout + stderr).toBe(warning)
+    ['--vus', ['--vus', '2'], {}],
+    ['--vus', ['-u', '2'], {}],
+    ['K6_VUS', [], { K6_VUS: '2' }],
+  ])('refuses %s alone beside a scenario: %j', async (place, flags, env) => {
+    const { code, stderr } = await run(`export const options = { ${SCENARIO} }\nexport default () => {}`, flags, env)
+    expect([code, stderr]).toEqual([2, expect.stringContaining(`${place} alone does not say`)])
   })
 
-  test('refuses --vus beside several scenarios', async () => {
+  test('keeps the scenarios beside the option vus, and says so', async () => {
+    const script = `export const options = { vus: 2, ${SCENARIO} }\nexport default () => {}`
+    const { stdout, stderr } = await run(script, ['--explain'])
+    expect(stdout).toContain('load:\n  users: 1\n')
+    expect(stdout + stderr).toContain('vus: No effect beside the scenarios')
+  })
+
+  test('refuses --users beside several scenarios', async () => {
     const script = `const one = { executor: 'shared-iterations' }
       export const options = { scenarios: { a: one, b: one } }
       export default () => {}`
-    const { stderr } = await run(script, ['--vus', '2'])
+    const { stderr } = await run(script, ['--users', '2'])
     expect(stderr).toMatch(/Nothing was sent.*choose one with --scenario/s)
   })
 

@@ -138,3 +138,13 @@ test('a threshold on logins in an excluded ramp is refused', async () => {
   expect((await prepare(task, {})).spec.thresholds).toEqual(task.thresholds)
   await expect(prepare(task, { excludeRamp: true })).rejects.toThrow('login: p95<1s would have no values')
 })
+
+test.each(['setup', 'teardown'])('a threshold on a step of the %s is refused', async (once) => {
+  const steps = [
+    { name: 'seed', once, request },
+    { name: 'list', request },
+  ]
+  const thresholds = ['list: p95<1s', 'seed: p95<1s']
+  for (const task of [{ load: twenty, steps }, { scenarios: { a: { load: twenty, steps } } }])
+    await expect(prepare({ ...task, thresholds }, {})).rejects.toThrow('seed: p95<1s would have no values')
+})

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { taskAtLevel } from '../../../src/renderer/src/capacity/task-at-level.ts'
-import { requireMeasuredLogins } from '../../../src/shared/task/running/unmeasured-logins.ts'
+import { requireMeasuredSteps } from '../../../src/shared/task/running/unmeasured-steps.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const request = { url: 'http://shop.test/' }
@@ -34,7 +34,7 @@ test.each([
   const judged = { ...users(6), thresholds: [`${step}: p95<1s`] }
   for (const task of [judged, { scenarios: { a: judged, b: users(6) } }]) {
     const saved = requireTaskSpec(taskAtLevel(requireTaskSpec({ name: 'shop', ...task }), 'users', 48))
-    expect(() => requireMeasuredLogins(saved)).not.toThrow()
+    expect(() => requireMeasuredSteps(saved)).not.toThrow()
     const { load } = saved.scenarios?.a ?? saved
     expect([load.ramp, load.excludeRamp]).toEqual(['36s', excludeRamp])
   }

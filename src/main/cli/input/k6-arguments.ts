@@ -21,6 +21,7 @@ class K6Option extends Option {
 
 export function addK6Flags(command: Command): void {
   command.on('option:rps', () => command.setOptionValue('hasRpsFlag', true))
+  command.on('option:vus', () => command.setOptionValue('hasVusFlag', true))
   for (const { name, kind, flags } of K6_SETTINGS) {
     if (flags === undefined) continue
     command.addOption(new K6Option(flags, name, kind === 'switch' ? 'true' : undefined))

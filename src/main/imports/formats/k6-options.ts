@@ -47,15 +47,23 @@ function withRateOf(rps: number, load: LoadSpec, notes: ImportNotes): LoadSpec {
   }
 }
 
+/** Whether the options say how long the users go on. */
+export function hasLoad({ stages, duration, iterations, scenarios }: Foreign): boolean {
+  return isSet(stages) || isSet(scenarios) || [duration, iterations].some((value) => (value ?? '') !== '')
+}
+
+/** As in k6, `vus` alone is also the number of iterations. */
+export function withIterations(options: Foreign): Foreign {
+  return hasLoad(options) || !options['vus'] ? options : { ...options, iterations: options['vus'] }
+}
+
 /** Reads `vus`, `duration`, `iterations` and `stages` outside of scenarios. */
-function shortcut(options: Foreign): LoadSpec | null {
-  const vus = number(options['vus'])
-  const iterations = number(options['iterations'])
-  const stages = stagesOf(options['stages'])
-  if (stages.length > 0) return rampingUsers(stages, vus ?? 1)
-  const duration = k6Duration(options['duration'])
-  if (vus === undefined && iterations === undefined && duration === undefined) return null
-  return closed(vus ?? 1, duration, duration === undefined ? (iterations ?? vus) : iterations)
+function shortcut({ vus, duration, iterations, stages }: Foreign): LoadSpec | null {
+  const users = number(vus) ?? 1
+  const ramps = stagesOf(stages)
+  if (ramps.length > 0) return rampingUsers(ramps, users)
+  const [length, total] = [k6Duration(duration), number(withIterations({ vus, duration, iterations })['iterations'])]
+  return length === undefined && total === undefined ? null : closed(users, length, total)
 }
 
 function scenario(name: string, options: Foreign, notes: ImportNotes): LoadSpec | null {

@@ -6,7 +6,16 @@ import { scenarioName, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { scrubberOfScript } from '../../engine/request/scrubber.ts'
 import { ImportNotes } from '../../imports/common/notes.ts'
-import { isSet, k6Load, k6Tags, k6Thresholds, k6Transport, noteThresholds } from '../../imports/formats/k6-options.ts'
+import {
+  hasLoad,
+  isSet,
+  k6Load,
+  k6Tags,
+  k6Thresholds,
+  k6Transport,
+  noteThresholds,
+  withIterations,
+} from '../../imports/formats/k6-options.ts'
 import type { ReadScript } from './read-script.ts'
 import { lineFinder, optionProblems } from './script-options.ts'
 import { divideThresholds, joinThresholds } from '../../../shared/task/thresholds/scenario-thresholds.ts'
@@ -110,8 +119,7 @@ function singleScenario(
   name: string | undefined,
   notes: ImportNotes,
 ): Fields {
-  // As in k6, `vus` alone is also the number of iterations.
-  const options = hasLoad(written) || !written['vus'] ? written : { ...written, iterations: written['vus'] }
+  const options = withIterations(written)
   const {
     exec = 'default',
     env,
@@ -200,10 +208,6 @@ function thresholdsOf(written: unknown, script: ScriptSpec, notes: ImportNotes):
 
 function scenariosOf(options: Fields): Record<string, Fields> {
   return Object(options['scenarios']) as Record<string, Fields>
-}
-
-export function hasLoad({ stages, duration, iterations, scenarios }: Fields): boolean {
-  return isSet(stages) || isSet(scenarios) || [duration, iterations].some((value) => (value ?? '') !== '')
 }
 
 function exportedFunction(name: string, functions: readonly string[], file: string): string {

@@ -2,10 +2,10 @@ import { basename } from 'node:path'
 import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { readScript } from './read-script.ts'
-import { checkOptions, hasLoad, taskOfScript } from './script-task.ts'
+import { checkOptions, taskOfScript } from './script-task.ts'
 import { dataDirOf } from '../../config/sources.ts'
 import { resolveWritten } from '../../data/written-path.ts'
-import { isSet } from '../../imports/formats/k6-options.ts'
+import { hasLoad, isSet } from '../../imports/formats/k6-options.ts'
 import { combinedOptions, k6SettingsOf } from './k6-settings.ts'
 import { NO_FLAGS, type RunFlags } from '../sources/run-flags.ts'
 import {
@@ -118,9 +118,11 @@ function applyFlags(
   const chosen = task['scenarios'] === undefined ? withChosenScenarios(all, flags, notes) : { options: all, flags }
   // Flags take precedence over variables such as K6_DURATION.
   const variables = isOnce || chosen.flags !== flags ? {} : environment
-  const replaced = withLoadOf(withLoadVariables(chosen.flags, chosen.options, variables), chosen.options)
-  if (isSet(all['scenarios']) && replaced.load === null && !isSet(task.load ?? task['scenarios']))
-    notes.push(...usersBesideScenarios(flags, variables, all))
+  const replaced = withLoadOf(withLoadVariables(chosen.flags, variables), chosen.options)
+  if (isSet(all['scenarios']) && replaced.load === null && !isSet(task.load ?? task['scenarios'])) {
+    refuseUsersAlone(flags, variables)
+    if (isSet(all['vus'])) notes.push(problem('vus', msg('start.vusBesideScenarios')))
+  }
   const flagged = withFlaggedOptions(chosen.options, replaced, flags.tag)
   const options = flags.summaryExport === undefined ? flagged : withSummaryMetrics(flagged)
   for (const feature of (settings['features'] ?? []) as string[])
@@ -130,12 +132,16 @@ function applyFlags(
   return { ...replaced, options }
 }
 
-/** A flag changes the load of a single scenario. That of several is refused later, as for a task file. */
-function usersBesideScenarios(flags: RunFlags, env: NodeJS.ProcessEnv, { vus }: Fields): Problem[] {
-  if (isSet(flags.users ?? flags.connections ?? flags.user))
-    return [problem(flags.users === undefined ? '--vus' : '--users', msg('start.vusForScenario'))]
-  const place = isSet(env['K6_VUS']) ? 'K6_VUS' : isSet(vus) ? 'vus' : null
-  return place === null ? [] : [problem(place, msg('start.vusBesideScenarios'))]
+/**
+ * Throws AppError `bad-input` for k6's ways to set the users. Beside scenarios, k6 then runs one iteration of the default
+ * function for each user, and such a run would pass nearly any threshold.
+ */
+function refuseUsersAlone({ user, users, connections, hasVusFlag }: RunFlags, env: NodeJS.ProcessEnv): void {
+  const isFlag = hasVusFlag === true || user !== undefined
+  if (isFlag || ((users ?? connections) === undefined && env['K6_VUS']?.trim()))
+    throw new AppError('bad-input', msg('start.vusAlone', { name: isFlag ? '--vus' : 'K6_VUS' }), {
+      hint: msg('start.replaceScenarios'),
+    })
 }
 
 /** Tools that read `--summary-export` expect the request metrics of k6. Empty thresholds have them measured. */
@@ -149,7 +155,7 @@ function withoutThresholds({ thresholds: _, ...others }: Fields): Fields {
 }
 
 /** Treats k6's load variables, such as `K6_VUS`, like flags. A flag on the command line wins. */
-function withLoadVariables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.ProcessEnv): RunFlags {
+function withLoadVariables(flags: RunFlags, env: NodeJS.ProcessEnv): RunFlags {
   const valueOf = (name: string): string | undefined => env[`K6_${name}`]?.trim() || undefined
   const hasLength = [flags.rate, flags.duration, flags.requests, flags.iterationsPerUser, flags.stage].some(
     (flag) => flag !== undefined,
@@ -161,9 +167,7 @@ function withLoadVariables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.P
       requests: valueOf('ITERATIONS'),
       stage: valueOf('STAGES')?.split(/\s*,\s*/),
     })
-  // `K6_VUS` alone does not change the scenarios of a script, because each sets its own number of users.
-  const keepsScenarios = isSet(scenarios) && !hasLength && Object.keys(given).length === 0
-  if (!keepsScenarios && [flags.users, flags.connections, flags.user, flags.rate].every((flag) => flag === undefined))
+  if ([flags.users, flags.connections, flags.user, flags.rate].every((flag) => flag === undefined))
     assignDefined(given, { connections: valueOf('VUS') })
   return { ...flags, ...given }
 }

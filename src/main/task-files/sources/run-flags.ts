@@ -106,6 +106,8 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   summaryExport?: string
   /** `rate` was given as `--rps`. */
   hasRpsFlag?: boolean
+  /** `connections` was given as `--vus`. */
+  hasVusFlag?: boolean
   /** `K6_OUT` and the variables of the dashboard were applied. */
   readsK6Outputs?: boolean
   /** Flags of `k6 run` that apply only to scripts. */

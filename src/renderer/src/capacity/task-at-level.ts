@@ -10,7 +10,7 @@ import { MAX_USERS } from '../../../shared/task/schema/parts/load-schema.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { ratePeriod, visitLength } from '../../../shared/task/workload/visit-length.ts'
 import { peakOf } from '../../../shared/task/load/scaled-load.ts'
-import { thresholdOfLogin } from '../../../shared/task/running/unmeasured-logins.ts'
+import { thresholdOfLogin } from '../../../shared/task/running/unmeasured-steps.ts'
 
 /** A task for regular tests, a little below the capacity. */
 

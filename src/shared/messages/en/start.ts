@@ -144,12 +144,15 @@ export const start = {
   'start.limitUserNumber': 'Keep the number within your accounts, as in (__VU - 1) % {inK6} + 1.',
   'start.thresholdOfLogin':
     '{expression} would have no values, because users log in during the ramp, which is not measured.',
+  'start.thresholdOfSetup': '{expression} would have no values, because setup and teardown are not measured.',
+  'start.checkSetup': 'Remove the threshold. To limit the time of that step, give it a check such as duration < 1s.',
   'start.measureRamp': 'Remove the threshold, or measure the ramp too.',
   'start.thresholdOfOther': 'This threshold is left out, because its scenario does not run.',
   'start.vusBesideScenarios':
     'No effect beside the scenarios. k6 would replace them by one iteration of the default function for each user.',
-  'start.vusForScenario':
-    "This changes the load of the script's scenario. k6 would replace that by one iteration of the default function for each user.",
+  'start.vusAlone': '{name} alone does not say what becomes of the scenarios of the script.',
+  'start.replaceScenarios':
+    'Remove it, or add --duration or --iterations to replace the scenarios. To change the users of one scenario, write --users instead.',
   'start.k6Feature': 'This experimental feature of k6 has no effect here.',
 
   // Why a flag has no effect. Each text follows the names of the flags.

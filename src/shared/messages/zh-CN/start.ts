@@ -131,10 +131,14 @@ export const start: Record<keyof typeof english, string> = {
   'start.furtherUsers': '这里 __VU 最大为 {users}，而在 k6 中约为 {inK6}，因为 k6 会在重叠的场景之间转移用户。',
   'start.limitUserNumber': '请把该编号限制在账号数量之内，例如 (__VU - 1) % {inK6} + 1。',
   'start.thresholdOfLogin': '用户在爬升期间登录，而爬升不计入结果，因此 {expression} 不会有任何数值。',
+  'start.thresholdOfSetup': 'setup 和 teardown 不计入结果，因此 {expression} 不会有任何数值。',
+  'start.checkSetup': '请删除该阈值。要限制该步骤的时间，请给它加一项检查，例如 duration < 1s。',
   'start.measureRamp': '请删除该阈值，或把爬升也计入结果。',
   'start.thresholdOfOther': '此通过标准所属的场景不运行，因此被略去。',
   'start.vusBesideScenarios': '脚本有场景时不起作用。k6 则会替换这些场景，让每个用户执行一次默认函数。',
-  'start.vusForScenario': '这会改变脚本中场景的负载。k6 则会替换该场景，让每个用户执行一次默认函数。',
+  'start.vusAlone': '仅给出 {name}，无法确定如何处理脚本中的场景。',
+  'start.replaceScenarios':
+    '请删除它，或加上 --duration 或 --iterations 来替换这些场景。要改变单个场景的用户数，请改用 --users。',
   'start.k6Feature': 'k6 的这项实验功能在此无效。',
 
   'flags.without': '没有 {other} 时不起作用。',
