@@ -18,8 +18,10 @@ export function scenarioTable({ summary }: TableSource, reader: Reader): Table {
   const { words, isShort } = reader
   const scenarios = summary?.scenarios ?? []
   const name = (scenario: ScenarioSummary): Cell => {
-    const outcome = scenario.ending.outcome
-    const { mark: sign, tone } = OUTCOME_MARKS[outcome]
+    const { outcome, cause } = scenario.ending
+    // A scenario that was only cut off has not failed. It gets the mark of one that was stopped early.
+    const isOnlyCutOff = cause === 'aborted' && scenario.thresholds.every(({ ok }) => ok)
+    const { mark: sign, tone } = OUTCOME_MARKS[isOnlyCutOff ? 'finished-with-warnings' : outcome]
     const href = isShort ? undefined : `#fold-${scenarioId(scenarios.indexOf(scenario))}`
     return { text: scenario.name, mark: { sign, tone, label: words(`outcome.${outcome}`) }, href }
   }

@@ -30,6 +30,12 @@ test('the summary in the terminal has a row for each scenario, and names it at i
   expect(renderSummary(summary, 'zh-CN', false)).toContain('2 个场景')
 })
 
+test('of an aborted run, only a scenario that has missed a threshold is marked as failed', () => {
+  const ending = { cause: 'aborted' as const, outcome: 'aborted' as const, warnings: [] }
+  const scenarios = summary.scenarios!.map((one) => ({ ...one, ending }))
+  expect(renderSummary({ ...summary, ending, scenarios }, 'en', false)).toMatch(/▲ browse +100 .*\n +✕ buy +10 /)
+})
+
 test('the progress has a line for each scenario that sends', () => {
   const scenarios = view.scenarios!.map((scenario) => ({ ...scenario, status: 'running' as const }))
   const running = { ...view, run: { ...view.run, status: 'running' as const }, scenarios }
