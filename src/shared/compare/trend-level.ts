@@ -1,3 +1,4 @@
+import type { Summary } from '../results/summary.ts'
 import type { ComparedFigure } from './comparison.ts'
 import { judgeChange } from './judge.ts'
 import type { Measurements } from './measurements.ts'
@@ -5,13 +6,12 @@ import type { Metric } from './metrics.ts'
 
 /** A run, or a part of it. */
 export interface Observed {
-  /** The id of the run. */
-  id: string
+  summary: Summary
   measured: Measurements
   /** See {@link judge}. */
   comparisons: number
-  /** Applies the tolerance of this run. */
-  tolerate(figure: ComparedFigure, metric: Metric): ComparedFigure
+  /** The figure as a comparison of the whole runs has it, which applies the tolerances. */
+  comparedWith(earlier: Summary, metric: Metric): ComparedFigure
 }
 
 export interface LevelChange {
@@ -50,7 +50,8 @@ export class Level<M extends Metric> {
   }
 
   add(run: Observed): ComparedFigure {
-    const figure = run.tolerate(this.#judge(run), this.metric)
+    const judged = this.#judge(run)
+    const figure = judged.verdict === 'worse' ? run.comparedWith(this.#first.summary, this.metric) : judged
     if (figure.moreErrors === true) return figure
     const { verdict } = figure
     this.#unjudged = verdict === 'not-judged' ? run : null
@@ -84,8 +85,8 @@ export class Level<M extends Metric> {
   #changeTo({ run, verdict }: Candidate): LevelChange {
     return {
       verdict,
-      since: run.id,
-      before: this.#first.id,
+      since: run.summary.run.id,
+      before: this.#first.summary.run.id,
       from: this.#first.measured.value(this.metric) ?? 0,
       to: run.measured.value(this.metric) ?? 0,
     }

@@ -2,9 +2,9 @@ import type { RateUnit } from '../format.ts'
 import { rateUnitOf } from '../results/counting/figures/iterations.ts'
 import type { Summary } from '../results/summary.ts'
 import { scenarioAsRun } from '../results/scenarios/scenario-as-run.ts'
-import { isUndecided } from './cannot-tell.ts'
+import { comparedParts, isUndecided, type ComparedPart } from './cannot-tell.ts'
 import { whyNotCompared } from './baseline.ts'
-import type { ComparableRun, ComparedMetric } from './compare.ts'
+import { compareRuns, type ComparableRun, type ComparedMetric } from './compare.ts'
 import { comparisonsFor, notJudged } from './judge.ts'
 import { measurementsOf, stepMeasurementsOf, metricFigure, type Measurements } from './measurements.ts'
 import { STEP_METRICS, unitOf } from './metrics.ts'
@@ -13,7 +13,6 @@ import { serversOfSummary } from './run-servers.ts'
 import { Level, type LevelChange, type Observed } from './trend-level.ts'
 import type { LoadVariant } from '../task/load/load-variant.ts'
 import { releaseIn } from '../results/release.ts'
-import { tolerated, toleranceOf, tolerancesOf } from './tolerate.ts'
 
 /**
  * Tracks the figures of a task from run to run, and finds lasting changes.
@@ -171,24 +170,27 @@ class Series {
 
 /** The whole run, then its scenarios and its steps. */
 function observe(summary: Summary): Observed[] {
-  const { id } = summary.run
   const groups = [
     { run: summary, part: {} },
     ...(summary.scenarios ?? []).map(({ name }, i) => ({ run: scenarioAsRun(summary, i)!, part: { scenario: name } })),
   ]
-  const steps = groups.flatMap(({ run, part }) =>
-    run.steps.length > 1 ? stepMeasurementsOf(run, part).map((measured) => ({ run, measured })) : [],
-  )
-  const ofSteps = comparisonsFor(steps.map(({ measured }) => measured))
-  const tolerances = tolerancesOf(summary)
-  const observed = (run: Summary, measured: Measurements, comparisons: number): Observed => {
-    const tolerance = toleranceOf(tolerances, measured.part, run)
-    const tolerate: Observed['tolerate'] = (figure, metric) =>
-      tolerated(figure, { metric, unit: unitOf(metric) }, tolerance, run)
-    return { id, measured, comparisons, tolerate }
-  }
+  const steps = groups.flatMap(({ run, part }) => (run.steps.length > 1 ? stepMeasurementsOf(run, part) : []))
+  const ofSteps = comparisonsFor(steps)
+  const compared = new WeakMap<Summary, ComparedPart[]>()
+  const partsSince = (earlier: Summary): ComparedPart[] =>
+    comparedParts(compareRuns([earlier, summary].map((one) => ({ summary: one, spec: null }))))
+  const observed = (measured: Measurements, comparisons: number): Observed => ({
+    summary,
+    measured,
+    comparisons,
+    comparedWith: (earlier, wanted) =>
+      compared
+        .getOrInsertComputed(earlier, partsSince)
+        .find((part) => partKey(part) === partKey(measured.part))!
+        .metrics.find(({ metric }) => metric === wanted)!.figures[1]!,
+  })
   return [
-    ...groups.map(({ run, part }) => observed(run, measurementsOf(run, part), groups.length)),
-    ...steps.map(({ run, measured }) => observed(run, measured, ofSteps)),
+    ...groups.map(({ run, part }) => observed(measurementsOf(run, part), groups.length)),
+    ...steps.map((measured) => observed(measured, ofSteps)),
   ]
 }

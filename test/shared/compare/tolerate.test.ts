@@ -64,6 +64,16 @@ describe('the tolerance of a step', () => {
     expect(compared(runs, ['pay: 50%']).verdict).toBe('tolerated')
   })
 
+  test.each([
+    [['s2: 50%'], []],
+    [['s1: 50%'], ['run', 's2', 'pay']],
+  ])('has the same effect in a trend: %j', (tolerances, worse) => {
+    const builder = new TrendBuilder()
+    for (const run of runsOf([shop(1, 20, 100), shop(2, 20, 140)], tolerances)) builder.add(run)
+    const { changes, partChanges = [] } = builder.result()
+    expect([...new Set([...changes, ...partChanges].map(({ step = 'run' }) => step))]).toEqual(worse)
+  })
+
   test('does not spare another step, and can be stricter than that of the run', () => {
     expect(worseSteps(compared([shop(1, 20, 100), shop(2, 30, 140)], ['s2: 50%']))).toEqual(['s1'])
     expect(worseSteps(compared([shop(1, 20, 100), shop(2, 30, 140)], ['100%', 's1: 10%']))).toEqual(['s1'])
