@@ -94,10 +94,14 @@ function figureChanges(
     ]
     return { tone: 'plain', changes: [], note: notes.join(' ').trim() }
   }
+  const notes = [
+    all.length > MAX_CHANGES ? words('compare.more', { count: all.length - MAX_CHANGES }) : '',
+    verdict !== 'worse' && baseline.cannotTell ? unchangedText(baseline, nameOf, words) : '',
+  ]
   return {
     tone: verdict === 'worse' ? 'bad' : 'ok',
     changes: all.slice(0, MAX_CHANGES).map((one) => figureChange(one, nameOf(one.part), words)),
-    note: all.length > MAX_CHANGES ? words('compare.more', { count: all.length - MAX_CHANGES }) : '',
+    note: notes.join(' ').trim(),
   }
 }
 

@@ -66,13 +66,17 @@ export function undecidedParts(pair: Pair): ComparedPart[] {
   if (!pair.comparable) return []
   const open = comparedParts(pair).filter((part) => isUndecided(part) && isInBoth(part, pair) && !hasChanged(part))
   const outer = outerParts(pair, open)
-  if (comparedParts(pair).some(hasChanged)) return outer
+  if (comparedParts(pair).some(isWorse)) return outer
   return outer.length === 0 ? open : open.filter((part) => outer.includes(part) || mayHaveChanged(part))
 }
 
 function isInBoth(part: ComparedPart, { rows }: Pair): boolean {
   const key = partKey(part)
   return part.step === undefined || rows.every((own) => own.some((row) => partKey(row) === key))
+}
+
+function isWorse({ metrics }: ComparedPart): boolean {
+  return metrics.some(({ figures }) => figures[1]?.verdict === 'worse')
 }
 
 function hasChanged({ metrics }: ComparedPart): boolean {

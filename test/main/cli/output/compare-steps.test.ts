@@ -38,3 +38,26 @@ test.each([
     code === 0 ? /baseline +Cannot tell for login/ : /baseline +✕ login: [\d.]+ ms → [\d.]+ ms/,
   )
 })
+
+test.each([false, true])(
+  'names a step that was not judged beside a better one; in a transaction: %s',
+  async (isInside) => {
+    const runs = [300, 100].map((medianMs) => {
+      const run = runOfSteps(stepsOf(3, { medianMs }, { name: 'login', perSecond: 0.1, medianMs: 20 }), medianMs)
+      const steps = run.steps.map((step) => ({ ...step, within: 'visit' }))
+      return isInside
+        ? { ...run, steps: [...steps, { ...run.steps[0]!, name: 'visit', transaction: true as const }] }
+        : run
+    })
+    const [base, fast] = [file('before.json'), file('fast.json')]
+    writeFileSync(base, JSON.stringify(runs[0]))
+    writeFileSync(fast, JSON.stringify(runs[1]))
+    const compared = await command('compare', base, fast, '--fail-on', 'worse')
+    expect([compared.code, compared.stdout]).toEqual([0, expect.stringMatching(/cannot tell .*login/i)])
+    await command('report', fast, '--baseline', base, '-o', file('fast.html'))
+    await command('report', fast, '--baseline', base, '-o', file('fast.md'))
+    const summary = renderSummary(runs[1]!, 'en', false, compareRuns(runs.map((one) => ({ summary: one, spec: null }))))
+    for (const text of [summary, readFileSync(file('fast.html'), 'utf8'), readFileSync(file('fast.md'), 'utf8')])
+      expect(text).toContain('Cannot tell for login')
+  },
+)
