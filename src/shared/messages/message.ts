@@ -127,8 +127,14 @@ export function english(text: Text): string {
 }
 
 /** Whether a message has this key, or contains a message with it. */
-export function containsMessage({ key, messages = {} }: MessageData, wanted: string): boolean {
-  return key === wanted || Object.values(messages).some((inner) => containsMessage(inner, wanted))
+export function containsMessage(message: MessageData, key: string): boolean {
+  return findMessage(message, key) !== undefined
+}
+
+/** The message itself if it has this key, or else the first one in it that has. */
+export function findMessage(message: MessageData, key: string): MessageData | undefined {
+  if (message.key === key) return message
+  return Object.values(message.messages ?? {}).flatMap((inner) => findMessage(inner, key) ?? [])[0]
 }
 
 /** Applies `change` to a plain string, or to the text and the values of a message. */

@@ -1,3 +1,5 @@
+import { findMessage, type Text } from '../messages/message.ts'
+import { MASK } from '../task/masking.ts'
 import type { ErrorSample } from './sample.ts'
 
 export function isPage(body: string): boolean {
@@ -12,9 +14,36 @@ function pageWords(page: string): string {
   return page.replace(MARKUP, ' ').replace(/\s+/g, ' ').trim()
 }
 
-/** A body of at most `max` characters. A longer page is reduced to its words, because its message may follow much CSS. */
-export function shortBody(body: string, max: number): Pick<ErrorSample, 'body' | 'isCut' | 'isPageText'> {
-  const words = body.length > max && isPage(body) ? pageWords(body) : ''
+const MAX_TAGS = 10
+/** That of a field or meta tag. It is often a token, and an extraction needs only the name. */
+const TAG_VALUE = /\b(value|content)\s*=\s*(?:"[^"]*"?|'[^']*'?|[^\s>]+)/gi
+
+/** The words of a page. If an extraction has found nothing in it, the tags that are most like that come first. */
+function pageText(page: string, failure: Text): string {
+  const missed = typeof failure === 'string' ? undefined : findMessage(failure, 'extract.notFound')
+  const [, sought = ''] = /^(?:(?:body|css|xpath) |(?=input |meta ))(.*)/.exec(`${missed?.params['extraction']}`) ?? []
+  const names = sought.toLowerCase().match(/[a-z]{3,}/g)
+  if (names === null) return pageWords(page)
+  const tags = page.matchAll(MARKUP).flatMap(([markup]) => /^<[a-z][^>]*>/i.exec(markup) ?? [])
+  const byLikeness = Map.groupBy(
+    new Set(tags),
+    (tag) => names.filter((name) => tag.toLowerCase().includes(name)).length,
+  )
+  const nearest = byLikeness.get(Math.max(1, ...byLikeness.keys())) ?? []
+  const shown = nearest.slice(0, MAX_TAGS).map((tag) => tag.replace(TAG_VALUE, `$1="${MASK}"`))
+  return [...shown, pageWords(page)].join(' ').replace(/\s+/g, ' ').trim()
+}
+
+/**
+ * A body of at most `max` characters. A longer page is reduced to its text, because its message may follow much CSS.
+ * @param failure why its request has failed.
+ */
+export function shortBody(
+  body: string,
+  max: number,
+  failure: Text = '',
+): Pick<ErrorSample, 'body' | 'isCut' | 'isPageText'> {
+  const words = body.length > max && isPage(body) ? pageText(body, failure) : ''
   const text = words || body
   return {
     body: text.slice(0, max),
@@ -24,8 +53,12 @@ export function shortBody(body: string, max: number): Pick<ErrorSample, 'body' |
 }
 
 /** A body as one line of at most `max` characters, which ends with an ellipsis if there is more. Empty if it is binary. */
-export function bodyLine({ body, isCut }: Pick<ErrorSample, 'body' | 'isCut'>, max: number): string {
-  const text = body.includes('\0') ? '' : isPage(body) ? pageWords(body) : body.replace(/\s+/g, ' ').trim()
+export function bodyLine(
+  { body, isCut }: Pick<ErrorSample, 'body' | 'isCut'>,
+  max: number,
+  failure: Text = '',
+): string {
+  const text = body.includes('\0') ? '' : isPage(body) ? pageText(body, failure) : body.replace(/\s+/g, ' ').trim()
   return text.length > max || (isCut && text !== '') ? `${text.slice(0, max - 1)}…` : text
 }
 

@@ -315,7 +315,7 @@ export interface ErrorSample extends Translatable {
   body: string
   /** The body went on. */
   isCut?: true
-  /** The body was a long HTML page, and `body` has only its words. */
+  /** The body was a long HTML page, and `body` has only its words, after any tags that are like a failed extraction. */
   isPageText?: true
   /** The same for all bodies that differ only in ids, times and secrets. Missing without a response. */
   answer?: string

@@ -6,7 +6,7 @@ import { overviewText } from '../../../shared/locales/overview.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import { translate, translateField } from '../../../shared/locales/translate.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
-import type { Language } from '../../../shared/messages/message.ts'
+import { messageOfField, type Language } from '../../../shared/messages/message.ts'
 import { ownLagText } from '../../../shared/overview/generator.ts'
 import type { Overview } from '../../../shared/overview/overview.ts'
 import { rateUnitOf, shareOfTarget, unitOfSummary } from '../../../shared/results/counting/figures/iterations.ts'
@@ -232,7 +232,11 @@ function exampleRows({ errors }: Summary, row: Row): string[] {
   const sample = errors.flatMap(({ samples }) => samples).find(({ head, body }) => head + body !== '')
   if (sample === undefined) return []
   const { method, url, head } = sample
-  return [`${method} ${url}`, head.split('\r\n')[0]!, bodyLine(sample, MAX_SAMPLE_WIDTH)]
+  return [
+    `${method} ${url}`,
+    head.split('\r\n')[0]!,
+    bodyLine(sample, MAX_SAMPLE_WIDTH, messageOfField(sample, 'message')),
+  ]
     .map((text) => fit(visible(text.replace(/\s+/g, ' ').trim()), MAX_SAMPLE_WIDTH))
     .filter((text) => text !== '')
     .map((text, index) => row(index === 0 ? 'example' : '', text))

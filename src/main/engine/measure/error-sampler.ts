@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib'
+import type { Text } from '../../../shared/messages/message.ts'
 import { MAX_ANSWERS } from '../../../shared/results/counting/totals/error-groups.ts'
 import { gistOf, isPage, shortBody } from '../../../shared/results/error-bodies.ts'
 import type { ErrorSample } from '../../../shared/results/sample.ts'
@@ -80,6 +81,7 @@ export class ErrorSampler {
     { head, body }: Response,
     request: FailedRequest,
     isSampled: boolean,
+    failure: Text = '',
   ): { answer?: string; shown?: Shown } | null {
     const work = this.#workOf(key, atMs)
     if (work === null) return null
@@ -94,12 +96,12 @@ export class ErrorSampler {
     if (answer === undefined) {
       work.paidAtMs += COST.masking / BYTES_PER_MS
       if (this.#answers.size >= MAX_KNOWN_BODIES) this.#answers.clear()
-      shown = this.#masked(request, response)
+      shown = this.#masked(request, response, failure)
       // The letter keeps it from being a number, which an object would not list in the order of insertion.
       this.#answers.set(print, (answer = `a${fingerprint(shown.body).toString(36)}`))
     }
     if (!isSampled || !this.#isDue(work, answer)) return { answer }
-    return { answer, shown: shown ?? this.#masked(request, response) }
+    return { answer, shown: shown ?? this.#masked(request, response, failure) }
   }
 
   /** Null if the group has to wait. */
@@ -133,7 +135,11 @@ export class ErrorSampler {
     return exchange
   }
 
-  #masked({ written, details, secrets = () => [] }: FailedRequest, { head, body, unread }: Response): Shown {
+  #masked(
+    { written, details, secrets = () => [] }: FailedRequest,
+    { head, body, unread }: Response,
+    failure: Text = '',
+  ): Shown {
     const { method, url } = (details && requestLineOf(details)) ?? written
     const scrubOwn = scrubberFor(secrets)
     const scrub = (text: string): string => this.#scrub(scrubOwn(text, true), true)
@@ -146,7 +152,7 @@ export class ErrorSampler {
       method,
       url: new LogMasking(this.#scrub).url(url, secrets()).slice(0, MAX_CHARACTERS),
       head: maskHead(lines, MAX_CHARACTERS) + (lines.trimEnd().length > MAX_CHARACTERS ? '…' : ''),
-      ...shortBody(maskResponseBody(scrub(part)), SAMPLE_BODY_BYTES),
+      ...shortBody(maskResponseBody(scrub(part)), SAMPLE_BODY_BYTES, failure),
       ...(isCut && { isCut }),
     }
   }

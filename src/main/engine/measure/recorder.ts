@@ -445,7 +445,7 @@ export class Recorder implements LaneSink {
     const atMs = now - this.#startedAt
     const key = errorKey({ kind, status, message: english(message) })
     // The result has no samples of the warm-up.
-    const seen = this.#sampler.examine(key, atMs, { head, body }, request, tally === this.#main)
+    const seen = this.#sampler.examine(key, atMs, { head, body }, request, tally === this.#main, message)
     if (seen === null) return
     const { answer, shown } = seen
     if (answer !== undefined) tally.errors.answered(key, answer)

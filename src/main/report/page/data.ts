@@ -1,4 +1,4 @@
-import type { Catalog, Language } from '../../../shared/messages/message.ts'
+import { messageOfField, type Catalog, type Language } from '../../../shared/messages/message.ts'
 import type { Comparison } from '../../../shared/compare/compare.ts'
 import { errorKey } from '../../../shared/results/counting/totals/error-groups.ts'
 import type { RequestBody } from '../../../shared/results/views/sample-request.ts'
@@ -164,7 +164,7 @@ function shortened(errors: readonly ErrorGroup[], groups = MAX_GROUPS): ErrorGro
         ...sample,
         url: maskUrl(sample.url),
         head: sample.head.length > MAX_HEAD ? `${sample.head.slice(0, MAX_HEAD - 1)}…` : sample.head,
-        ...shortBody(sample.body, MAX_BODY),
+        ...shortBody(sample.body, MAX_BODY, messageOfField(sample, 'message')),
       })),
   }))
 }
