@@ -46,9 +46,8 @@ class Walk {
   readonly fields: FieldTag[] = []
   readonly #page: string
   readonly #seesCells: boolean
-  #svgs = 0
-  #svgStart = 0
-  #templates = 0
+  /** Of the outermost SVG that is open; -1 outside of any. */
+  #svgStart = -1
   #tables = 0
   #isInSelect = false
   #isInCell = false
@@ -60,7 +59,7 @@ class Walk {
   }
 
   get isInSvg(): boolean {
-    return this.#svgs > 0
+    return this.#svgStart >= 0
   }
 
   /** Returns false if only the tree can tell what the tag means. */
@@ -72,45 +71,39 @@ class Walk {
     return tag.name === '/select'
   }
 
-  #takeInHtml({ name, start, end, selfClosing }: FoundTag): boolean {
+  #takeInHtml(tag: FoundTag): boolean {
+    const { name, templates } = tag
     // Only a cell or a caption can hold another table, so the end of that table leads back into it.
     if (this.#seesCells && AROUND_CELLS.has(name))
-      this.#isInCell = this.#templates === 0 && (name === 'td' || name === 'th' || name === '/table')
+      this.#isInCell = templates === 0 && (name === 'td' || name === 'th' || name === '/table')
     switch (name) {
       case 'input':
       case 'meta':
-        this.#addField(name, start, end, false)
+        this.#addField(tag, false)
         break
       case 'form':
-        this.#addField(name, start, end, this.#isInForm || this.#templates > 0)
+        this.#addField(tag, this.#isInForm || templates > 0)
         this.#isInForm = true
         break
       case '/form':
-        if (this.#templates === 0) this.#isInForm = false
+        if (templates === 0) this.#isInForm = false
         break
       case 'svg':
-        if (!selfClosing) this.#svgs = 1
-        this.#svgStart = start
+        if (!tag.selfClosing) this.#svgStart = tag.start
         break
       case 'select':
         this.#isInSelect = true
-        break
-      case 'template':
-        this.#templates++
-        break
-      case '/template':
-        if (this.#templates > 0) this.#templates--
         break
       case 'table':
         this.#tables++
         break
       case '/table':
         // In a template, it cannot close a table around that.
-        if (this.#tables > 0 && this.#templates === 0) this.#tables--
+        if (this.#tables > 0 && templates === 0) this.#tables--
         break
       case 'col':
         // A template that begins with a column drops all other tags.
-        return this.#templates === 0
+        return templates === 0
       case 'math':
       case 'frameset':
       case 'plaintext':
@@ -119,27 +112,28 @@ class Walk {
     return true
   }
 
-  #addField(name: string, start: number, end: number, mayBeDropped: boolean): void {
+  #addField({ name, start, end, templates }: FoundTag, mayBeDropped: boolean): void {
     this.fields.push({
       name,
       start,
       end,
       markup: this.#page.slice(start, end),
       isInTable: this.#tables > 0,
-      isInTemplate: this.#templates > 0,
+      isInTemplate: templates > 0,
       isInCell: this.#isInCell,
       mayBeDropped,
     })
   }
 
   /** Accepts only what SVG and HTML divide into the same tags, because a stray tag can end the SVG at any place. */
-  #takeInSvg({ name, start, end, selfClosing }: FoundTag): boolean {
+  #takeInSvg({ name, start, end, svgs }: FoundTag): boolean {
     const page = this.#page
-    if (name === 'svg') {
-      if (!selfClosing) this.#svgs++
-      return true
+    if (name === 'svg' || (name === '/svg' && svgs > 1)) return true
+    if (name === '/svg') {
+      const content = page.slice(this.#svgStart, start)
+      this.#svgStart = -1
+      return !content.includes('[CDATA[')
     }
-    if (name === '/svg') return --this.#svgs > 0 || !page.slice(this.#svgStart, start).includes('[CDATA[')
     // SVG has no raw texts, and an element in its `title` or `desc` would be HTML.
     return (name === 'desc' || TEXTS.includes(name)) && page.startsWith(`</${name}>`, page.indexOf('<', end))
   }

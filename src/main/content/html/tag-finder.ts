@@ -33,12 +33,17 @@ export class FoundTag {
   readonly start: number
   /** The position after it. */
   readonly end: number
+  /** How many `svg` and `template` elements are open before it. The tree builder may have closed some sooner. */
+  readonly svgs: number
+  readonly templates: number
   selfClosing = false
   readonly #page: string
   readonly #nameEnd: number
 
-  constructor(page: string, start: number) {
+  constructor(page: string, start: number, svgs: number, templates: number) {
     this.#page = page
+    this.svgs = svgs
+    this.templates = templates
     // The first character is a letter, or the slash of an end tag.
     this.#nameEnd = endOfTagName(page, start + 2)
     this.name = page.slice(start + 1, this.#nameEnd).toLowerCase()
@@ -65,10 +70,12 @@ export type FindTags = (page: string, visit: (tag: FoundTag) => boolean) => void
 export function tagFinder(names?: readonly string[], rawTexts: readonly string[] = RAW_TEXTS): FindTags {
   const wanted = names === undefined ? null : new Set(names)
   const raw = new Set(rawTexts)
-  const stops = wanted === null ? '[a-z]|/svg' : `(?:${[...wanted.union(raw)].join('|')}|/?svg)[${SPACE}/>]`
+  const stops =
+    wanted === null ? '[a-z]|/svg|/template' : `(?:${[...wanted.union(raw)].join('|')}|/?svg|/?template)[${SPACE}/>]`
   const skipped = new RegExp(`[^<]*(?:<(?!${stops})${USUAL_TAG}[^<]*){0,200}`, 'iy')
   return (page, visit) => {
     let svgs = 0
+    let templates = 0
     for (let at = 0; at !== UNFINISHED;) {
       skipped.lastIndex = at
       skipped.test(page)
@@ -78,11 +85,13 @@ export function tagFinder(names?: readonly string[], rawTexts: readonly string[]
         at = endOfOtherMarkup(page, at)
         continue
       }
-      const tag = new FoundTag(page, at)
+      const tag = new FoundTag(page, at, svgs, templates)
       if (tag.end === UNFINISHED) return
       if ((wanted?.has(tag.name) ?? !tag.name.startsWith('/')) && !visit(tag)) return
       if (tag.name === 'svg' && !tag.selfClosing) svgs++
       else if (tag.name === '/svg' && svgs > 0) svgs--
+      else if (tag.name === 'template') templates++
+      else if (tag.name === '/template' && templates > 0) templates--
       // Only in SVG does a tag such as `<title/>` end its element.
       const hasRawText = raw.has(tag.name) && !(svgs > 0 && tag.selfClosing)
       at = hasRawText ? endOfRawText(page, tag.end, tag.name) : tag.end

@@ -3,8 +3,7 @@ import { formatExtraction } from '../../../shared/task/expressions/extraction.ts
 import { escaped } from '../../imports/common/extractions.ts'
 import { literally } from '../../../shared/task/expressions/template-text.ts'
 import { encodedPattern, placeOfText } from '../../engine/iteration/extraction/text-place.ts'
-import { tagFinder } from '../../content/html/tag-finder.ts'
-import { htmlValues } from '../../engine/iteration/extraction/html-values.ts'
+import { fieldsHolding } from '../../engine/iteration/extraction/html-values.ts'
 import type { Answer } from '../traffic/recorded-request.ts'
 import type { Place } from '../traffic/request-places.ts'
 import { isOfUser, thingsIn } from './json-sources.ts'
@@ -41,9 +40,9 @@ interface Occurrence {
 
 export function textSources(place: Place, searched: Searched, answer: Answer): Source[] {
   const { text: value, isToken } = searched
-  const named = isToken ? tagSources(value, answer) : []
-  if (named.length > 0) return named
   const { body } = answer
+  const fields = isToken ? fieldsHolding(body, value, MAX_FIELDS) : []
+  if (fields.length > 0) return fields.map((field) => source(4, field))
   const befores = place.before.length > 2 ? [place.before, place.before.replaceAll('/', '\\/')] : []
   const inLinks = [...new Set(befores)].flatMap((before) =>
     placesIn(body, before + value).flatMap((at) =>
@@ -240,23 +239,6 @@ export function escapedFieldSources({ name }: Pick<Place, 'name'>, value: string
 /** Whether a body contains a text, as it is or encoded, such as `&amp;` or `%26` for `&`. */
 export function occursIn(body: string, text: string): boolean {
   return body.includes(text) || (hasSigns(text) && placeOfText(body, text) !== null)
-}
-
-const findFields = tagFinder(['input', 'meta'])
-
-/** Finds input and meta tags that hold the value, whatever their name. */
-function tagSources(value: string, { body }: Answer): Source[] {
-  const sources: Source[] = []
-  findFields(body, (tag) => {
-    const element = tag.name as 'input' | 'meta'
-    const attributes = tag.attributes()
-    const name = attributes.get('name') || attributes.get('property')
-    if (!name || !attributes.values().some((one) => one === value)) return true
-    const at = htmlValues(body, element, name, MAX_FIELDS).indexOf(value)
-    if (at >= 0) sources.push(source(4, { source: element, name, which: at + 1 }))
-    return true
-  })
-  return sources
 }
 
 function occurrencesOf(text: string, body: string): Occurrence[] {
