@@ -27,6 +27,7 @@ type Fill = (text: string) => string
 interface Compiled extends EncodedRequest {
   written: RequestParts
   server: Readonly<URL>
+  serverText: string
   /** One for each written header. */
   fields: Field[]
   /** The header that `auth` has added. */
@@ -92,6 +93,7 @@ export class PostmanEncoder {
     })
     const ofAuth = parts.headers.find((one) => !filled.headers.includes(one))
     const type = findHeader(parts.headers, 'content-type')
+    const server = this.#encodedUrl(parts.url).url!
     let hasFixedBody = true
     withBodyTexts(written.body, (text) => ((hasFixedBody &&= !hasVariable(text)), text))
     return {
@@ -99,7 +101,8 @@ export class PostmanEncoder {
       body,
       sent,
       written,
-      server: this.#encodedUrl(parts.url).url!,
+      server,
+      serverText: serverText(server),
       fields: filled.headers.map((pair, i) => fieldOf(pair, !hasVariable(written.headers[i]![1]))),
       ofAuth: ofAuth && fieldOf(ofAuth, false),
       type,
@@ -133,7 +136,7 @@ export class PostmanEncoder {
       auth: withAuthTexts(written.auth, fill),
     })
     const { url, path } = this.#encodedUrl(parts.url)
-    if (url !== compiled.server && (url === null || serverText(url) !== serverText(compiled.server))) return null
+    if (url !== compiled.server && (url === null || serverText(url) !== compiled.serverText)) return null
     const headers = exchangedHeaders(compiled, written.headers, parts.headers[0], fill)
     if (headers === null) return null
     let { body, content } = compiled

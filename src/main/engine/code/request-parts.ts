@@ -5,7 +5,7 @@ import { awsOfPostman } from '../../../shared/task/request/aws-auth.ts'
 import { encodeFormField, inPostmanOrder } from '../../../shared/task/request/form-text.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { PartSpec } from '../../../shared/task/task.ts'
-import { fieldEncoder, textEncoder } from '../../content/encode-text.ts'
+import { fieldEncoder } from '../../content/encode-text.ts'
 import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from '../request/http-syntax.ts'
 import { requestBodyOf, type RequestBody } from '../request/request-body.ts'
 import { awsSigner } from '../request/signed-request.ts'
@@ -407,7 +407,7 @@ export function contentOfType(body: PartsBody | null, type = ''): RequestBody | 
     case 'raw':
       if (body.raw === '') return null
       return {
-        bytes: textEncoder(type, body.raw)?.(body.raw) ?? Buffer.from(body.raw),
+        bytes: requestBodyOf({ headers: { 'content-type': type }, body: body.raw }, 0)!.bytes,
         contentType: RAW_TYPES[body.language ?? ''] ?? 'text/plain',
       }
     case 'urlencoded': {
@@ -420,9 +420,7 @@ export function contentOfType(body: PartsBody | null, type = ''): RequestBody | 
     case 'formdata':
       for (const { name, file } of body.parts)
         if (file !== undefined) throw new Error(`code cannot read the file for the field ${name}`)
-      return body.parts.length === 0
-        ? null
-        : requestBodyOf({ method: '', url: '', headers: {}, multipart: body.parts }, 0)
+      return body.parts.length === 0 ? null : requestBodyOf({ headers: {}, multipart: body.parts }, 0)
     case 'file':
       return { bytes: body.bytes, contentType: null }
     default:

@@ -13,7 +13,7 @@ export interface RequestBody {
 
 /** Returns null when there is no body. @param seed of the run: multipart boundaries are the same on every node. */
 export function requestBodyOf(
-  { headers, body, bodyBase64, upload, form, multipart }: RequestSpec,
+  { headers, body, bodyBase64, upload, form, multipart }: Omit<RequestSpec, 'method' | 'url'>,
   seed: number,
 ): RequestBody | null {
   const type = contentTypeOf(headers)
