@@ -6,7 +6,7 @@ import { count, elapsed, latency, percent, rate, rateShort, type ShownUnit } fro
 import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import type { LiveViewActions } from './live-view.ts'
-import { canRedraw, PLAIN_LINE_MS } from './progress-form.ts'
+import { canRedraw, hasPlainLine } from './progress-form.ts'
 import { eventLine } from './words.ts'
 import { isPauseEvent } from '../../../shared/results/pauses.ts'
 import { unitOfTotals, unitOfView } from '../../../shared/results/views/rate-units.ts'
@@ -73,7 +73,7 @@ function plainProgress(language: Language): Progress {
     point(point, events) {
       for (const event of events)
         if (OF_NODES.has(event.kind) || isPauseEvent(event)) process.stderr.write(`${eventLine(event, language)}\n`)
-      if (view !== null && point.atMs % PLAIN_LINE_MS === 0)
+      if (view !== null && hasPlainLine(point.atMs))
         for (const line of plainLines(view, point)) process.stderr.write(`${line}\n`)
     },
     notice: (notice) => process.stderr.write(`${visibleLines(translate(language, notice.sentence))}\n`),
