@@ -17,8 +17,9 @@ export async function fetchFromWeb(url: string, options?: RequestInit): Promise<
     return await fetchWith(variables, url, options)
   } catch (error) {
     if (!variables[name]) throw error
-    const cause = new Error(`it goes through the proxy of ${name.toUpperCase()}, and fails with "${reasonOf(error)}"`)
-    throw Object.assign(error as Error, { cause })
+    const { code, message } = reasonOf(error)
+    const cause = new Error(`it goes through the proxy of ${name.toUpperCase()}, and fails with "${message || code}"`)
+    throw Object.assign(error as Error, { cause: Object.assign(cause, { code }) })
   }
 }
 
@@ -34,10 +35,10 @@ async function fetchWith(variables: Record<string, string>, url: string, options
 }
 
 /** Only the innermost error names the status with which a proxy has refused a tunnel. */
-function reasonOf(error: unknown): string {
+function reasonOf(error: unknown): { code: string | undefined; message: string } {
   const { cause, code, message } = error as NodeJS.ErrnoException
-  if (code === 'ERR_PROXY_INVALID_CONFIG') return 'Invalid URL'
-  return cause instanceof Error ? reasonOf(cause) : message || String(code)
+  if (code === 'ERR_PROXY_INVALID_CONFIG') return { code, message: 'Invalid URL' }
+  return cause instanceof Error ? reasonOf(cause) : { code, message }
 }
 
 /** The variables as curl reads them. Node knows neither a proxy without `http://`, nor networks in NO_PROXY. */

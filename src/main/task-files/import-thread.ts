@@ -32,7 +32,9 @@ async function lineTo(hosts: readonly string[]): Promise<Line> {
   const line = lineToServer({ beginTrial: () => undefined, signal: end.signal })
   const send: Line['send'] = async (task) => {
     const other = reachedHosts(task).find(({ host }) => !hosts.includes(host))
-    return other === undefined ? line.send(task) : { error: `${other.host} is not the server of the description` }
+    return other === undefined
+      ? line.send(task)
+      : { error: `${other.host} is not the server of the description`, kind: 'other' }
   }
   return { ...line, send }
 }

@@ -1,3 +1,4 @@
+import type { ErrorKind } from '../errors.ts'
 import type { ModelAnswer } from '../results/model-answer.ts'
 import type { OwnMetric } from '../task/metric-types.ts'
 import type { Text, Translatable } from '../messages/message.ts'
@@ -100,7 +101,9 @@ export interface SentRequest {
 }
 
 /** The whole response to a single request, or why there is none. The names of the headers are in lower case. */
-export type Reply = { status: number; headers: [name: string, value: string][]; body: string } | { error: string }
+export type Reply =
+  | { status: number; headers: [name: string, value: string][]; body: string }
+  | { error: string; kind: ErrorKind }
 
 /** Result of one step. */
 export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {

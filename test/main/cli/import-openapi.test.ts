@@ -80,6 +80,11 @@ test('a download that fails is explained, without the password of its URL', asyn
   }
 })
 
+test('a missing document is not taken for one behind a login, whatever its name', async () => {
+  const { code, stderr } = await stampede(['import', `${origin}/certificates.json`, '--insecure'])
+  expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringMatching(/Cannot download .* responds with 404/) })
+})
+
 test('a downloaded file cannot read the files of this machine', async () => {
   FILES['command.sh'] = 'curl http://api.test/ -d @api/common.json'
   const { stdout, stderr } = await stampede(['import', `${origin}/command.sh`])

@@ -10,7 +10,8 @@ import { plannedTask } from '../../../shared/task/upkeep/test-plan.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import type { Line } from '../../imports/common/notes.ts'
 import { parseHeaders } from '../../task-files/fields/request.ts'
-import { downloadSource, lineToServer } from '../../task-files/sources/import-source.ts'
+import { givenValues } from '../../task-files/sources/env-flag.ts'
+import { downloadSource, lineToServer, NoAccessError } from '../../task-files/sources/import-source.ts'
 import { environmentValue } from '../../task-files/sources/windows.ts'
 import { accountOfFlags, writeAccounts, type AccountFlags } from '../input/account-flags.ts'
 import { planOfFlags, type PlanFlags } from '../input/plan-flags.ts'
@@ -30,7 +31,6 @@ export interface ChainsFlags extends AccountFlags, PlanFlags {
   lang?: string
 }
 
-const BEHIND_LOGIN = /responds with (?:30\d|40[13])|is a web page|certificate/
 /** Stands for a document that only a user who has logged in can download. */
 const UNKNOWN_DOCUMENT = '{"openapi":"3.0.0","paths":{}}'
 
@@ -56,7 +56,7 @@ export async function chainsOfFlags(
 
 /** The headers with the values of their variables. Throws AppError `bad-input`. */
 export function sentHeaders(flags: ChainsFlags): Record<string, string> {
-  const given = new Map(flags.env?.map((pair) => pair.split(/=(.*)/s, 2) as [string, string]))
+  const given = givenValues(flags.env)
   const valueOf = (name: string): string => {
     const found = given.get(name) ?? environmentValue(name)
     if (found !== undefined) return found
@@ -84,7 +84,7 @@ export function headersOf({ header = [] }: ChainsFlags): Record<string, string> 
 export async function download(url: string, headers: Record<string, string>, flags: ChainsFlags): Promise<string> {
   const hasOwnWay = flags.single !== true && (flags.user ?? flags.csv ?? flags.insecure) !== undefined
   return downloadSource(url, headers).catch((error: unknown) => {
-    if (!hasOwnWay || !(error instanceof AppError) || !BEHIND_LOGIN.test(error.message)) throw error
+    if (!hasOwnWay || !(error instanceof NoAccessError)) throw error
     return UNKNOWN_DOCUMENT
   })
 }

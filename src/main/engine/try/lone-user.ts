@@ -44,7 +44,7 @@ export function loneUser(maxBodyBytes: number): (task: Workload) => Promise<Repl
       keepAlive: false,
       maxBodyBytes,
     })
-    if (!outcome.ok) return { error: outcome.error.message }
+    if (!outcome.ok) return { error: outcome.error.message, kind: outcome.error.kind }
     const { response } = outcome
     const exchange = { ...response, responseTimeMs: response.totalMs }
     decoder.decode(exchange)

@@ -1,4 +1,5 @@
 import type { Reply } from '../../../shared/contract/try-event.ts'
+import type { ErrorKind } from '../../../shared/errors.ts'
 import { isLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { isJson, record, text } from '../common/foreign.ts'
@@ -21,6 +22,8 @@ export interface Answer {
   json: unknown
   /** Why it is not ok, for the user. */
   why: string
+  /** Why there was no response to a request that was sent. */
+  kind?: ErrorKind
 }
 
 interface Parts {
@@ -38,7 +41,7 @@ export function failure(why: string): Answer {
 }
 
 export function answerOf(reply: Reply): Answer {
-  if ('error' in reply) return failure(reply.error)
+  if ('error' in reply) return { ...failure(reply.error), kind: reply.kind }
   const { status, body } = reply
   const json = isJson(body) ? parseExactly(body) : undefined
   const ok = status >= 200 && status < 300

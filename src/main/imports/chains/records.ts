@@ -138,7 +138,7 @@ export class Records {
     if (!isBound) this.#signal?.throwIfAborted()
     if (!this.isTried) return this.described(planned, values)
     const answer = await this.#caller.send(planned.step, values)
-    if (!isBound && answer.status === 0 && /\bECONNREFUSED\b/.test(answer.why))
+    if (!isBound && answer.kind === 'refused')
       throw refusal(
         msg('chains.serverGone', { name: planned.call.name, why: answer.why }),
         msg('chains.checkServer'),

@@ -19,21 +19,32 @@ const LIKE_PATH = /[\\/]|\.(?:json|ya?ml|bru)$/i
 
 /** Throws AppError `bad-input` for a file that cannot be read. */
 export async function givenEnvironments(env: readonly string[]): Promise<GivenEnvironments> {
-  const isFile = (one: string): boolean => existsSync(one) && !isFolderPath(one)
-  const pairs = env.filter((one) => PAIR.test(one) && !isFile(one)).map((one) => PAIR.exec(one)!)
-  const others = env.filter((one) => !PAIR.test(one) || isFile(one))
+  const others = env.filter((one) => !isPair(one))
   const name = others.find((one) => !LIKE_PATH.test(one) && !isFile(one))
   const own = others.find((one) =>
     /\.bru$|(?:^|[\\/])environments[\\/][^\\/]+(?<!\.environment|\.globals)\.yml$/i.test(one),
   )
   const paths = others.filter((one) => one !== name && one !== own)
   return {
-    values: new Map(pairs.map(([, key, value]) => [key!, value!])),
+    values: givenValues(env),
     name,
     paths,
     files: await Promise.all(paths.map(variablesText)),
     ownFile: own === undefined ? undefined : { path: own, text: await readSource(own) },
   }
+}
+
+/** The values of `--env NAME=value`. */
+export function givenValues(env: readonly string[] = []): ReadonlyMap<string, string> {
+  return new Map(env.filter(isPair).map((one) => PAIR.exec(one)!.slice(1) as [string, string]))
+}
+
+function isPair(given: string): boolean {
+  return PAIR.test(given) && !isFile(given)
+}
+
+function isFile(given: string): boolean {
+  return existsSync(given) && !isFolderPath(given)
 }
 
 /** Postman's YAML files become the JSON that it exports. */

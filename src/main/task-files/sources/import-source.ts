@@ -8,6 +8,7 @@ import { decodeText } from '../../../shared/text-encoding.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { isPacked } from '../../../shared/file-signatures.ts'
 import { onlyWorkload } from '../../../shared/task/workload.ts'
+import { describeSocketError } from '../../engine/transport/common/failure.ts'
 import type { loneUser } from '../../engine/try/lone-user.ts'
 import { utf8Converter } from '../../content/decode-text.ts'
 import type { Line, ReadCode, ReadPart } from '../../imports/common/notes.ts'
@@ -54,15 +55,25 @@ async function blobOf(path: string): Promise<Blob> {
   }
 }
 
+/** A download has failed in a way that a login, or accepting any certificate, may get past. */
+export class NoAccessError extends AppError {}
+
+/** Its message can follow "Cannot download URL:". */
+type DownloadError = Error & { isDenied?: boolean }
+
 /** Throws AppError `bad-input`. */
 export async function downloadSource(url: string, headers: Record<string, string> = {}): Promise<string> {
-  const text = await download(url, headers).catch((cause: Error) => {
-    throw new AppError('bad-input', `Cannot download ${maskUrl(url)}: ${cause.message}.`, {
-      hint: 'Check the URL. For a description behind a login, add --user NAME or -H "Authorization: …"; for a server with its own certificate, -k.',
-    })
+  const text = await download(url, headers).catch((cause: DownloadError) => {
+    throw new (cause.isDenied === true ? NoAccessError : AppError)(
+      'bad-input',
+      `Cannot download ${maskUrl(url)}: ${cause.message}.`,
+      {
+        hint: 'Check the URL. For a description behind a login, add --user NAME or -H "Authorization: …"; for a server with its own certificate, -k.',
+      },
+    )
   })
   if (!/^\s*<(?:!doctype html|html)\b/i.test(text)) return text
-  throw new AppError('bad-input', `${maskUrl(url)} is a web page.`, {
+  throw new NoAccessError('bad-input', `${maskUrl(url)} is a web page.`, {
     hint: 'Give the URL of the OpenAPI document itself. It often ends with /openapi.json, /v3/api-docs or /swagger.json.',
   })
 }
@@ -77,35 +88,42 @@ export function lineToServer(settings: Omit<Line, 'send'>): Line {
   return { ...settings, send }
 }
 
-/** Throws an Error whose message can follow "Cannot download URL:". */
-async function download(url: string, sent: Record<string, string>, redirects = 0): Promise<string> {
+/** Throws a {@link DownloadError}. */
+async function download(url: string, sent: Record<string, string>): Promise<string> {
+  try {
+    return await fetchedText(url, sent)
+  } catch (error) {
+    const reason = ((error as Error).cause ?? error) as NodeJS.ErrnoException & DownloadError
+    const isDenied = reason.isDenied ?? describeSocketError(reason, true).kind === 'tls'
+    const message = (reason.message || String(reason.code)).replace(/\.$/, '')
+    throw Object.assign(new Error(message, { cause: error }), { isDenied })
+  }
+}
+
+async function fetchedText(url: string, sent: Record<string, string>, redirects = 0): Promise<string> {
   const { username, password } = URL.parse(url) ?? {}
   // Refuse a URL with a login before fetch() does, because the error of fetch() would show the password.
   if (username !== '' || password !== '') throw new Error('the URL is invalid or contains a login')
-  try {
-    const { ok, status, headers, body } = await fetchFromWeb(url, {
-      headers: sent,
-      // A redirect would take a key to another server.
-      redirect: Object.keys(sent).length > 0 ? 'manual' : 'follow',
-      signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS),
-    })
-    const next = URL.parse(headers.get('location') ?? '', url)
-    if (status >= 300 && status < 400 && next?.origin === new URL(url).origin && redirects < MAX_REDIRECTS)
-      return await download(next.href, sent, redirects + 1)
-    const chunks: Uint8Array<ArrayBuffer>[] = []
-    let size = 0
-    for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array<ArrayBuffer>>) {
-      if ((size += chunk.length) > MAX_DOWNLOADED_BYTES) throw new Error('it is larger than 32 MiB')
-      chunks.push(chunk)
-    }
-    if (!ok) throw new Error(`the server responds with ${status}`)
-    const bytes = Buffer.concat(chunks)
-    const text = isPacked(bytes) ? bytes : utf8Converter(headers.get('content-type') ?? '')(bytes)
-    return await textOfFile(new Blob([text as BlobPart]), 'The response')
-  } catch (error) {
-    const { message, code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException
-    throw new Error((message || String(code)).replace(/\.$/, ''), { cause: error })
+  const { ok, status, headers, body } = await fetchFromWeb(url, {
+    headers: sent,
+    // A redirect would take a key to another server.
+    redirect: Object.keys(sent).length > 0 ? 'manual' : 'follow',
+    signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS),
+  })
+  const next = URL.parse(headers.get('location') ?? '', url)
+  if (status >= 300 && status < 400 && next?.origin === new URL(url).origin && redirects < MAX_REDIRECTS)
+    return fetchedText(next.href, sent, redirects + 1)
+  const chunks: Uint8Array<ArrayBuffer>[] = []
+  let size = 0
+  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array<ArrayBuffer>>) {
+    if ((size += chunk.length) > MAX_DOWNLOADED_BYTES) throw new Error('it is larger than 32 MiB')
+    chunks.push(chunk)
   }
+  const isDenied = status < 400 || status === 401 || status === 403
+  if (!ok) throw Object.assign(new Error(`the server responds with ${status}`), { isDenied })
+  const bytes = Buffer.concat(chunks)
+  const text = isPacked(bytes) ? bytes : utf8Converter(headers.get('content-type') ?? '')(bytes)
+  return textOfFile(new Blob([text as BlobPart]), 'The response')
 }
 
 /**

@@ -475,6 +475,15 @@ describe('a trial', () => {
     expect(shop.records()).toEqual(before)
   })
 
+  test('ends if the server refuses connections', async () => {
+    const send = async () => ({ error: 'no way in', kind: 'refused' as const })
+    const text = JSON.stringify({ openapi: '3.0.3', servers: [{ url: 'http://api.test' }], paths: things() })
+    const around = { line: { send, beginTrial: () => {} } }
+    await expect(importText({ format: 'auto', text, chains: {} }, undefined, around)).rejects.toThrow(
+      /^The server cannot be reached at .*: no way in/,
+    )
+  })
+
   test('is refused before anything is sent if the server is unknown, or not that of the description', async () => {
     const shop = await describedShop()
     await expect(tried(shop.document(SHOP_PATHS, { servers: [] }))).rejects.toThrow(/does not name its server/)
