@@ -62,7 +62,9 @@ export async function parseChains(given: OpenApiDocument, options: ImportOptions
   const chosen = chosenOperations(operations, options, notes)
   const { calls, resources } = resourcesOf(withoutOthers(chosen, description), description)
   const hasChains = resources.some(({ creators, lists }) => creators.length + lists.length > 0)
-  if (!hasChains && !isTried && !access.isGiven && Object.keys(access.headers).length === 0) return undefined
+  // The import of single requests does not see a document that was downloaded here.
+  const hasOwnWay = access.isGiven || Object.keys(access.headers).length > 0 || (isUnknown && operations.length > 0)
+  if (!hasChains && !isTried && !hasOwnWay) return undefined
   login ??= untriedLogin(access, description, isTried)
 
   const { parts, auth, headers } = stepPartsOf(calls, description, access, login, isTried)

@@ -475,6 +475,18 @@ describe('a trial', () => {
     expect(shop.records()).toEqual(before)
   })
 
+  test('is not needed for a description without chains that only the engine can download', async () => {
+    const described = (paths: object): string => JSON.stringify({ openapi: '3.0.0', paths })
+    const send = async () => ({ status: 200, headers: [], body: described({ '/a': { get: {} } }) })
+    const around = { location: 'https://api.test/openapi.json', line: { send } }
+    const { spec } = await importText(
+      { format: 'auto', text: described({}), chains: { insecure: true } },
+      undefined,
+      around,
+    )
+    expect(spec.request.url).toBe('https://api.test/a')
+  })
+
   test('ends if the server refuses connections', async () => {
     const send = async () => ({ error: 'no way in', kind: 'refused' as const })
     const text = JSON.stringify({ openapi: '3.0.3', servers: [{ url: 'http://api.test' }], paths: things() })
