@@ -3,7 +3,7 @@
 // DokuWiki, and removes the deb at the end. Pictures of the screen go to .artifacts/deb.
 import assert from 'node:assert/strict'
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
-import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root, say } from '../../scripts/process.mjs'
 import { DESKTOP_TOOLS, haveTestTools } from '../../scripts/test-tools.mjs'
@@ -56,6 +56,15 @@ function asUser(name: string) {
   mkdirSync(home)
   chownSync(home, NOBODY, NOBODY)
   return { uid: NOBODY, gid: NOBODY, cwd: home, env: { HOME: home, PATH: '/usr/bin:/bin', LANG: 'C.UTF-8' } }
+}
+
+/** Executes the command that the screen shows, as a second user who has saved the secret. */
+function startWorker(args: string[], secret: string): void {
+  const user = asUser('second')
+  const file = join(user.cwd, args[args.indexOf('--secret-file') + 1]!)
+  writeFileSync(file, secret, { mode: 0o600 })
+  chownSync(file, NOBODY, NOBODY)
+  endWithTests(spawn('stampede', [...args, '--name', 'second'], { ...user, stdio: 'ignore' }))
 }
 
 async function picture(name: string): Promise<void> {
@@ -144,8 +153,6 @@ try {
   page.context().setDefaultTimeout(TIMEOUT.timeout)
   await checkSandbox(page)
   await record(page, wiki.url)
-  const startWorker = (args) =>
-    endWithTests(spawn('stampede', [...args, '--name', 'second'], { ...asUser('second'), stdio: 'ignore' }))
   await addWorker({ host: { page }, redisUrl: redis.url, startWorker })
   wiki.takeLog()
   const { requests, statusCodes, nodes } = await run(page)
