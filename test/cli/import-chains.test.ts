@@ -23,7 +23,7 @@ test('a description behind a login becomes users who leave no record, although t
   const before = shop.records()
   const made = await stampede(['import', `${shop.url}openapi.json`, '--user', ACCOUNT.name, '--try', '-o', 'shop.yaml'])
   expect(made.stderr).toMatch(
-    /Imported Shop: 10 of 15 operations[^]*GET \/reports: Disabled: 403 Only in the enterprise plan/,
+    /Imported Shop: 11 of 15 operations[^]*GET \/reports: Disabled: 403 Only in the enterprise plan/,
   )
   expect(made.stderr).not.toMatch(/warning/)
   const task = readFileSync(file('shop.yaml'), 'utf8')

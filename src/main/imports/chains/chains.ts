@@ -60,12 +60,14 @@ export async function parseChains(given: OpenApiDocument, options: ImportOptions
   }
   const { document, notes, operations, servers } = description
   const chosen = chosenOperations(operations, options, notes)
-  const { calls, resources } = resourcesOf(withoutOthers(chosen, description), description)
+  login ??= untriedLogin(access, description, isTried)
+  const ofLogin = operationOf(login, description)
+  const rest = chosen.filter((one) => one !== ofLogin)
+  const { calls, resources } = resourcesOf(withoutOthers(rest, description), description)
   const hasChains = resources.some(({ creators, lists }) => creators.length + lists.length > 0)
   // The import of single requests does not see a document that was downloaded here.
   const hasOwnWay = access.isGiven || Object.keys(access.headers).length > 0 || (isUnknown && operations.length > 0)
   if (!hasChains && !isTried && !hasOwnWay) return undefined
-  login ??= untriedLogin(access, description, isTried)
 
   const { parts, auth, headers } = stepPartsOf(calls, description, access, login, isTried)
   const records = new Records(parts, access.caller, notes, isTried ? line : undefined)
@@ -76,7 +78,7 @@ export async function parseChains(given: OpenApiDocument, options: ImportOptions
   if (sent.size === 0) throw withLeftRecords(nothingWorks(notes), notes)
   notes.add(document.notes)
   notes.taken.unshift(...document.notes.taken)
-  notes.take('chains', { n: sent.size, all: operations.length, transactions })
+  notes.take('chains', { n: sent.size + Number(ofLogin !== undefined), all: operations.length, transactions })
   if (login?.step !== undefined)
     notes.take('login', { name: login.step.request.url.replace(`${new URL(description.baseUrl).origin}/`, '/') })
   if (isTried) notes.take('tried', { origin: new URL(description.baseUrl).origin })
@@ -179,6 +181,16 @@ function isOfSession(one: Operation): boolean {
   // Such a request may issue a token, even with GET.
   const isOfToken = /token\/?$|\/log-?in\/\{[^/]+$/i.test(one.path)
   return isStop || isOfToken || asksForToken(one) || namesLogout(one.path)
+}
+
+/** The operation that a login sends. Only a path that is named like a login may have a parameter, because any URL fits `/{kind}`. */
+function operationOf(login: Login | undefined, { operations, baseUrl }: Description): Operation | undefined {
+  const sent = login?.step?.request.url.split('/') ?? []
+  return operations.find((one) => {
+    const parts = (baseUrl + one.path).split('/')
+    const fits = (part: string, i: number): boolean => part === sent[i] || (part.includes('{') && isOfSession(one))
+    return one.method === 'POST' && parts.length === sent.length && parts.every(fits)
+  })
 }
 
 function withoutOthers(operations: readonly Operation[], { servers, baseUrl, notes }: Description): Operation[] {

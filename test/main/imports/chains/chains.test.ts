@@ -119,6 +119,18 @@ describe('without a trial', () => {
     expect(result.spec.env).toEqual({ LOGIN_NAME: '', LOGIN_PASSWORD: '' })
   })
 
+  test.each([
+    ['/login', undefined],
+    ['/sessions', undefined],
+    ['/auth/login/{username}', '/auth/login/ada'],
+  ])('the login %s counts as sent, and only another one is left out', async (path, login) => {
+    const post = { requestBody: json(object({ username: TEXT, password: TEXT })) }
+    const paths = things({ [path]: { post }, '/directory/ldap/login': { post } })
+    const result = await untried(paths, {}, { account: ACCOUNT, ...(login && { login }) })
+    expect(skippedOf(result)).toEqual({ 'POST /directory/ldap/login': 'of-session' })
+    expect(result.taken.find(({ key }) => key.endsWith('chains'))!.params).toMatchObject({ n: 5, all: 6 })
+  })
+
   test('a creation whose answer is not described, an action and a made-up reference are disabled', async () => {
     const result = await untried({
       ...things({ '/things/{id}/start': { post: {} } }),
