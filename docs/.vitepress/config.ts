@@ -14,6 +14,8 @@ export default defineConfig({
   markdown: {
     anchor: { slugify: anchorOf },
     attrs: false,
+    // Shiki gives up a line after half a second, so a busy machine would build pages with wrong colours.
+    codeTransformers: [{ preprocess: (_code, options) => void (options.tokenizeTimeLimit = 0) }],
     config(markdown) {
       markdown.set({ linkify: false })
       // Double braces are variables of tasks here, not expressions of Vue.
