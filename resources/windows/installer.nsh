@@ -129,7 +129,7 @@ Var IsPowerShellAvailable
     SetErrorLevel 3
   ${endIf}
   ; The uninstaller starts a copy of itself for this work. On a busy machine, it has not ended yet, and cannot be deleted.
-  ${for} $R1 1 50
+  ${for} $R1 1 300
     Delete "$INSTDIR\${UNINSTALL_FILENAME}"
     ${ifNot} ${FileExists} "$INSTDIR\${UNINSTALL_FILENAME}"
     ${orIf} $EXEDIR == $INSTDIR
