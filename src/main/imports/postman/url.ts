@@ -117,7 +117,7 @@ function fromParts(value: unknown): string {
   }
   const segments = Array.isArray(path)
     ? path.map((segment) => text(segment) ?? text(record(segment)['value']) ?? '').join('/')
-    : (text(path) ?? '')
+    : (text(path) ?? '').replace(/^\//, '')
   const pairs = list(query)
     .map(record)
     .filter(({ disabled }) => disabled !== true)
@@ -130,7 +130,7 @@ function fromParts(value: unknown): string {
   const scheme = text(protocol) === undefined || /:\/\//.test(hostText) ? '' : `${text(protocol)}://`
   const { user, password } = record(auth)
   const login = text(user) ? `${text(user)}:${text(password) ?? ''}@` : ''
-  return `${scheme}${login}${hostText}${text(port) === undefined || port === '' ? '' : `:${text(port)}`}${segments === '' ? '' : `/${segments.replace(/^\//, '')}`}${pairs.length === 0 ? '' : `?${pairs.join('&')}`}`
+  return `${scheme}${login}${hostText}${text(port) === undefined || port === '' ? '' : `:${text(port)}`}${segments === '' && path !== '/' ? '' : `/${segments}`}${pairs.length === 0 ? '' : `?${pairs.join('&')}`}`
 }
 
 /** Encodes the characters that would end a name or a value in a query, except in the names of variables. */

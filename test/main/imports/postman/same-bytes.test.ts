@@ -44,3 +44,12 @@ it('fields of a form have the order that newman gives them', async () => {
   for (const executes of [false, true])
     expect((await sentBy(post({ mode: 'urlencoded', urlencoded }), '', executes)).sent).toEqual(['/ | 1=1&b=0&b=2'])
 })
+
+it.each([
+  [['/a', 'b'], '//a/b'],
+  [['', 'a'], '//a'],
+  ['/a/b', '/a/b'],
+])('the path %j is sent as %s, as by newman', async (path, sent) => {
+  const request = item('', {}, { url: { host: ['{{base}}'], path } })
+  for (const executes of [false, true]) expect((await sentBy(request, '', executes)).sent).toEqual([sent])
+})
