@@ -176,6 +176,7 @@ const KINDS: Record<Reason, ReasonKind> = {
   'no-reference': 'warning',
   'no-such-variable': 'note',
   'no-upload': 'warning',
+  'no-url': 'warning',
   'no-value': 'warning',
   'not-in-postman': 'note',
   'not-understood': 'warning',

@@ -15,7 +15,7 @@ import { declareData } from './iteration-data.ts'
 import { leavesOf, type Leaf } from './leaves.ts'
 import { PlainVariables } from './plain-variables.ts'
 import { plainSteps } from './plain.ts'
-import { RequestNotes } from './request-notes.ts'
+import { noteNoUrl, RequestNotes } from './request-notes.ts'
 import { postmanHead, urlOf, type AdapterCode, type Conversion, type Converted, type PlainLines } from './request.ts'
 import { isEmptyUrl } from './url.ts'
 import { IMPORT_LIMITS } from '../../../shared/input-limits.ts'
@@ -165,12 +165,15 @@ function selectRequests(
   const ignored = new RequestNotes()
   const texts = new PlainVariables(declared, ignored)
   const read = leaves.flatMap((leaf) => {
+    const name = text(leaf.item['name']) ?? ''
     if (isEmptyUrl(urlOf(leaf))) {
-      notes.skip(leaf.name, 'no-request')
+      const { before, after } = leaf.scripts.at(-1)!
+      const isSelected = selection.takes({ method: '', url: '', path: '', name, folders: leaf.folders })
+      if (isSelected) noteNoUrl(leaf.name, before.length + after.length > 0, notes)
+      else notes.skip(leaf.name, 'not-selected')
       return []
     }
     const { method, url, path, unshown, origin } = postmanHead(leaf, texts, { ...conversion, notes: ignored })
-    const name = text(leaf.item['name']) ?? ''
     return {
       leaf,
       origin,

@@ -46,13 +46,18 @@ export class RequestNotes extends ImportNotes {
 
   /**
    * Notes everything again in other notes, apart from what belongs to these requests.
-   * @param isSelected the user has chosen the requests, and cannot have chosen one of another protocol.
+   * @param isSelected the user has chosen the requests, and cannot have chosen one of another protocol or without a URL.
    */
   repeatIn(notes: ImportNotes, unsent: ReadonlySet<string> = new Set(), isSelected = false): void {
     for (const { name, given } of this.#calls) {
-      if (isSelected && ['websocket', 'not-http'].includes(given[1]))
+      if (isSelected && ['websocket', 'not-http', 'no-url'].includes(given[1]))
         notes.skip((given[0] as Item).what, 'not-selected')
       else if (name === undefined || !unsent.has(name)) notes.skip(...given)
     }
   }
+}
+
+/** Reports a request without a URL. Its tool executes its scripts, which can set what others send, so they make it a gap. */
+export function noteNoUrl(what: string, hasScripts: boolean, notes: ImportNotes): void {
+  notes.skip({ what, gap: hasScripts ? 'write' : undefined }, 'no-url')
 }

@@ -96,6 +96,7 @@ export const imports = {
   'imports.skipped.preflight': 'Only browsers send such preflight requests.',
   'imports.skipped.unanswered': 'It got no response when it was recorded.',
   'imports.skipped.no-request': 'It is not a request with a URL.',
+  'imports.skipped.no-url': 'It has no URL, so neither it nor its scripts run. Its own tool counts it as failed.',
   'imports.skipped.no-body': 'The recording does not contain its content; add it to the task.',
   'imports.skipped.conditional': 'With it, the server would only answer 304 Not Modified.',
   'imports.skipped.jar': 'An earlier response sets this cookie again in each iteration.',

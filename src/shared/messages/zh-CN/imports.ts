@@ -93,6 +93,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.preflight': '仅浏览器会发送的预检请求。',
   'imports.skipped.unanswered': '录制时没有得到响应。',
   'imports.skipped.no-request': '不是带有 URL 的请求。',
+  'imports.skipped.no-url': '它没有 URL，因此它及其脚本都不会执行。原工具会将其记为失败。',
   'imports.skipped.no-body': '录制中缺少内容；请在任务中补充。',
   'imports.skipped.conditional': '响应只会是“未修改”。',
   'imports.skipped.jar': '每次迭代中由之前的响应重新设置该 Cookie。',

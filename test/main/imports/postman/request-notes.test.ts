@@ -42,7 +42,20 @@ it('a tag of a plugin is a gap in a request of Insomnia that writes', async () =
   })
 })
 
-it('a request without a URL is left out, and refuses nothing', async () => {
-  const { spec, skipped } = await importCollection({ variable, item: [{ name: 'New', request: {} }, item('/b')] })
-  expect([spec.request.url, skipped[0].sentence.key]).toEqual(['http://shop.test/b', 'imports.skipped.no-request'])
+it('a request without a URL is left out with a warning, and is a gap only with scripts of its own', async () => {
+  const prepare = item('Prepare', { prerequest: "pm.variables.set('id', 7)" }, { url: '' })
+  const document = { variable, item: [{ name: 'New', request: {} }, prepare, item('/b')] }
+  const imported = await importCollection(document)
+  expect(imported.spec.request.url).toBe('http://shop.test/b')
+  expect(gapsOf(imported)).toEqual({ New: 'no gap', Prepare: 'write' })
+  expect(imported.spec.imported.leftOut).toMatchObject([{ why: 'no-url' }, { why: 'no-url' }])
+  expect((await importCollection(document, { select: ['/b'] })).spec.imported?.leftOut).toBeUndefined()
+})
+
+it('a Bruno request without a URL is left out in the same way', async () => {
+  const prepare = bruRequest('get ', { 'script:pre-request': "bru.setVar('id', 7)" })
+  const files = bruFiles({ a: bruRequest('get '), b: prepare, c: bruRequest('get /c') })
+  const imported = await importBruno(files('http://shop.test'))
+  expect(gapsOf(imported)).toEqual({ 'a.bru': 'no gap', 'b.bru': 'write' })
+  expect(imported.spec.imported.leftOut).toMatchObject([{ why: 'no-url' }, { why: 'no-url' }])
 })

@@ -7,7 +7,7 @@ import { isJson } from '../../common/foreign.ts'
 import { noteOtherProtocol } from '../../common/other-protocols.ts'
 import { ImportNotes, refusal } from '../../common/notes.ts'
 import { variableNamesIn, type Credential } from '../../postman/declared.ts'
-import type { RequestNotes } from '../../postman/request-notes.ts'
+import { noteNoUrl, type RequestNotes } from '../../postman/request-notes.ts'
 import { NO_SUCH_FILE } from '../bounded-files.ts'
 import type { CollectionFiles, CollectionReader, CollectionVariable, OpenedCollection } from '../reader.ts'
 import { withCertificates } from './certificates.ts'
@@ -119,7 +119,7 @@ function converted(placed: PlacedRequest, { config, scripts, files, notes }: Rea
   const step = { name: [...folders, placed].map(({ name }) => name).join(' / '), method }
   if (kind !== 'http' || url.trim() === '') {
     const hasTests = request.assertions.length > 0 || request.scripts.tests !== undefined
-    if (kind === 'http') notes.skip(path, 'no-request')
+    if (kind === 'http') noteNoUrl(path, Object.keys(request.scripts).length > 0, notes)
     else
       noteOtherProtocol(
         path,

@@ -1,6 +1,7 @@
 import { msg } from '../../../../shared/messages/en/imports.ts'
 import { accounted, noteUnread } from '../../common/accounting.ts'
 import { noteOtherProtocol } from '../../common/other-protocols.ts'
+import { noteNoUrl } from '../../postman/request-notes.ts'
 import { list, record, text, type Foreign } from '../../common/foreign.ts'
 import { refusal, type ImportNotes } from '../../common/notes.ts'
 import type { CollectionReader } from '../reader.ts'
@@ -113,7 +114,12 @@ function itemOf(node: TreeNode, around: Around): object[] {
     const kind = text(fields['$kind']) ?? ''
     if (protocol !== undefined) notes.skip(place, 'disabled')
     else if (kind === '') notes.skip(place, 'unreadable', { why: 'it has no $kind' })
-    else if (/^(?:http|graphql)-request$/.test(kind)) notes.skip(place, 'no-request')
+    else if (/^(?:http|graphql)-request$/.test(kind))
+      noteNoUrl(
+        place,
+        list(fields['scripts']).some((one) => text(record(one)['code'])?.trim()),
+        notes,
+      )
     else {
       const hasTests = list(fields['scripts']).some((one) =>
         /\bpm\.(?:test|expect)\b/.test(text(record(one)['code']) ?? ''),

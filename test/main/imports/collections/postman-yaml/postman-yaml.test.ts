@@ -127,7 +127,7 @@ test('all that is not sent or not understood is named', async () => {
     'b: afterResponse 2': 'not-in-postman',
     'broken.request.yaml': 'unreadable',
     'unquoted.request.yaml': 'unreadable',
-    empty: 'no-request',
+    empty: 'no-url',
     grpc: 'not-http',
     kindless: 'unreadable',
     off: 'disabled',
