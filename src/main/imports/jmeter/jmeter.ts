@@ -26,6 +26,7 @@ import { PlanLimits } from './load/rates.ts'
 import { readSettingsFiles } from './settings-files.ts'
 import { PlanValues } from './variables/values.ts'
 import { readXml } from './document/xml.ts'
+import { cookieVariables } from './scripts/cookie-variables.ts'
 import { START_VARIABLES } from './scripts/initial-values.ts'
 import { PlanCode } from './scripts/plan-code.ts'
 import { elementsForCode, Survey, VARIABLE_NAME } from './scripts/survey.ts'
@@ -48,6 +49,7 @@ export function parseJMeter(written: string, options: ImportOptions, isRequired 
   const open = openPlan(written, options, isRequired)
   const { notes, plan, elements, survey } = open
   for (const { place } of elementsForCode([plan, ...elements], survey)) notes.needsCode(place)
+  for (const name of cookieVariables([plan, ...elements], open)) notes.needsCode(`\${${name}}`)
   // A task over TCP has no steps, and so no code.
   if (elements.some(isTcp)) return converted(open, options, false)
   if (notes.forCode.size > 0) return converted(open, options, true)

@@ -18,6 +18,9 @@ const echo = createServer((request, response) => {
   void text(request).then((body) => {
     sent.push(body || request.url!.slice(1))
     if (request.url === '/moved') response.writeHead(302, { Location: '/here' })
+    if (request.url === '/login') response.writeHead(302, { Location: '/home', 'Set-Cookie': 'id=7; Path=/app' })
+    if (request.url === '/home') response.setHeader('Set-Cookie', ['ID=8', 'theme="dark"'])
+    if (request.url === '/logout') response.setHeader('Set-Cookie', 'id=; Path=/app')
     response.end(body || request.url)
   })
 })
@@ -103,8 +106,21 @@ it('gives code the properties of a file, the indexes of loops, and a listener it
 })
 
 it('ends the iteration at what only JMeter can compute', async () => {
-  const unknown = post('vars.put("y", "" + vars.get("COOKIE_id").length());')
+  const unknown = post('vars.put("y", "" + vars.get("JMeterThread.pack").length());')
   expect(await run(group({}, get('/a', unknown), get('/b')))).toMatchObject({ sent: 'a', isPassed: false })
+})
+
+it('has the cookies of a cookie manager as variables', async () => {
+  const manager = element('CookieManager', 'Cookies', {})
+  const login = http('Login', 'GET /login')
+  const cookies = '${COOKIE_id}-${COOKIE_theme}'
+  const plain = await run(group({}, manager, send(cookies), login, get('/logout'), send(cookies)))
+  expect(plain).toMatchObject({ sent: `${cookies} login home logout 7-dark`, isPassed: true })
+  const read = pre('String name = "theme"; vars.put("x", vars.get("COOKIE_id") + "," + vars.get("COOKIE_" + name));')
+  expect((await run(group({}, manager, send('${x}', read), login, send('${x}', read)))).sent).toBe(
+    'null,null login home 7,dark',
+  )
+  expect((await run(group({}, login, send('${x}', read)))).sent).toBe('login home null,null')
 })
 
 it('sends an object as it is now', async () => {

@@ -4,6 +4,7 @@ import type { PlanData } from '../variables/data.ts'
 import { isKnown, isRequest, isScript } from '../document/element-kinds.ts'
 import { affecting } from '../document/plan-notes.ts'
 import type { PlanElement } from '../document/plan.ts'
+import { cookieCode, cookieVariables } from './cookie-variables.ts'
 import { computedDefinitions, initialValues } from './initial-values.ts'
 import { block, lines, settingsCode, type PlanCode } from './plan-code.ts'
 import { extractorNames } from './survey.ts'
@@ -12,7 +13,7 @@ import { scriptNamesOf } from './script-names.ts'
 /** The variables and the shared code of one scenario: a thread group, and those that are its setup and teardown. */
 
 /** JMeter sets these itself. */
-const OF_JMETER = /^(?:COOKIE_|JMeterThread\.pack|__jmv_|__jmeter\.)/
+const OF_JMETER = /^(?:JMeterThread\.pack|__jmv_|__jmeter\.)/
 
 export class ThreadCode {
   readonly plan: PlanCode
@@ -22,6 +23,7 @@ export class ThreadCode {
   /** The variables of elements that are left out. */
   readonly lacking: Set<string>
   readonly #columns: readonly string[]
+  readonly #cookies: readonly string[]
   readonly #maySet: (name: string) => boolean
   readonly #sent = new Set<string>()
   readonly #ofFlow = new Set<string>()
@@ -36,7 +38,9 @@ export class ThreadCode {
     const isSet = (name: string): boolean =>
       name.startsWith('__jm__') || extractorNames(name).some((one) => named.has(one))
     this.#columns = elements.flatMap((one) => (one.type.includes('CSVDataSet') ? data.variablesOf(one) : []))
+    this.#cookies = cookieVariables(elements, plan.parts).filter((name) => !this.#columns.includes(name))
     this.changing = new Set([
+      ...this.#cookies,
       ...named,
       ...[...plan.reads.named].filter(isSet),
       ...this.#columns,
@@ -144,7 +148,7 @@ export class ThreadCode {
       this.#named(group),
       ...functions,
     ]
-    const after = plan.needsPrevious ? plan.call('keepResult') : ''
+    const after = lines(plan.needsPrevious ? plan.call('keepResult') : '', cookieCode(this.#cookies, plan))
     const words = new Set(lines(scripts, after, ...declared).match(/\w+/g))
     const names = [...plan.imports].filter((name) => words.has(name)).sort()
     return {
