@@ -76,7 +76,7 @@ async function openParts(redis: RedisAccess, options: OpenOptions): Promise<Redi
     const vault = new Vault(envelopes, options.onNotice)
     const savedRun: RedisParts['savedRun'] = (run) => new RedisSavedRun(space, vault, run)
     return {
-      cluster: encryptingEarlier(cluster, space.aside, envelopes),
+      cluster: encryptingEarlier(cluster, space.aside, envelopes, redis.fromJoinCode === true),
       tasks,
       savedRun,
       files: redisFileExchange(space, vault),

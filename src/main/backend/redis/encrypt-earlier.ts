@@ -9,6 +9,7 @@ import { isReadable, type Envelopes, type Purpose } from './envelopes/envelopes.
 import { storedBytes } from './envelopes/labels.ts'
 import { script } from './link/script.ts'
 import { replyList, replyText, type RedisSpace } from './link/space.ts'
+import { rewriteFile } from './rewrite-file.ts'
 
 /** Where an envelope is stored, and what it is sealed for. */
 type Entry = readonly [key: string, field: string, purpose: Purpose, place: string]
@@ -19,13 +20,19 @@ const AGAIN_MS = 30_000
 /**
  * Makes a master encrypt the tasks and runs that releases up to 0.5.0 have stored readably, with their large texts. It
  * waits until no node has another release, because that could no longer read them.
+ * @param isManaged whether Stampede has set up this Redis. If so, the readable texts are also removed from its file.
  */
-export function encryptingEarlier(cluster: ClusterState, space: RedisSpace, envelopes: Envelopes): ClusterState {
+export function encryptingEarlier(
+  cluster: ClusterState,
+  space: RedisSpace,
+  envelopes: Envelopes,
+  isManaged: boolean,
+): ClusterState {
   let dueAt = 0
   const attempt = async (): Promise<void> => {
     if (performance.now() < dueAt) return
     dueAt = Infinity
-    const isDone = await encryptAll(cluster, space, envelopes).catch(() => false)
+    const isDone = await encryptAll(cluster, space, envelopes, isManaged).catch(() => false)
     if (!isDone) dueAt = performance.now() + AGAIN_MS
   }
   return decorated(cluster, {
@@ -38,7 +45,12 @@ export function encryptingEarlier(cluster: ClusterState, space: RedisSpace, enve
 }
 
 /** Resolves with whether nothing is left, which Redis then remembers. A running task is left for later. */
-async function encryptAll(cluster: ClusterState, space: RedisSpace, envelopes: Envelopes): Promise<boolean> {
+async function encryptAll(
+  cluster: ClusterState,
+  space: RedisSpace,
+  envelopes: Envelopes,
+  isManaged: boolean,
+): Promise<boolean> {
   const [tasks, deleted, runs] = replyList(await space.run(storedIds)).map((ids) => replyList(ids).map(replyText))
   if (tasks === undefined) return true
   if (!(await cluster.nodes()).every(isOwnRelease)) return false
@@ -49,10 +61,16 @@ async function encryptAll(cluster: ClusterState, space: RedisSpace, envelopes: E
       (['run', 'summary'] as const).map((name): Entry => [`store:run:${id}`, name, name, `store/${name}/${id}`]),
     ),
   ]
+  const meta = `${space.prefix}meta`
+  // Stored first, so that the next master can finish the work.
+  if (isManaged && entries.length > 0) await space.ask((redis) => redis.hset(meta, 'readableFile', '1'))
   let isComplete = true
   for (const entry of entries) if (!(await encryptEntry(space, envelopes, entry))) isComplete = false
-  if (isComplete) await space.ask((redis) => redis.hset(`${space.prefix}meta`, 'encrypted', '1'))
-  return isComplete
+  if (!isComplete) return false
+  if ((await space.ask((redis) => redis.hexists(meta, 'readableFile'))) === 1 && !(await rewriteFile(space)))
+    return false
+  await space.ask((redis) => redis.hset(meta, 'encrypted', '1'))
+  return true
 }
 
 /** Resolves with false if the entry is still readable. Its texts come first, because only it leads to them. */
