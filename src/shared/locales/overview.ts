@@ -109,6 +109,7 @@ export const overviewText = {
   'result.tolerated': { en: 'Within the tolerance: {changes}.', 'zh-CN': '在容差内：{changes}。' },
   'result.tolerance': { en: 'Tolerance: {tolerances}.', 'zh-CN': '容差：{tolerances}。' },
   'result.change': { en: '{name}: {before} → {now}', 'zh-CN': '{name}：{before} → {now}' },
+  'result.mostlyIn': { en: '{change}, mostly in {step}', 'zh-CN': '{change}，主要在 {step}' },
   'result.figureOf': { en: '{name} ({figure})', 'zh-CN': '{name}（{figure}）' },
   'result.median': { en: 'median', 'zh-CN': '中位数' },
   'result.same': { en: 'No change beyond noise.', 'zh-CN': '没有超出噪声范围的变化。' },

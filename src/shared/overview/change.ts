@@ -36,7 +36,7 @@ export interface FigureChange {
   name: string
   before: string
   now: string
-  /** For example `Save: 300 ms → 2.60 s`. */
+  /** For example `Save: 300 ms → 2.60 s, mostly in POST /orders`. */
   text: string
 }
 
@@ -68,7 +68,9 @@ export function changeOf(baseline: Comparison, steps: readonly StepRow[], wordin
 export function toleratedText(compared: ComparedParts, steps: readonly StepRow[], words: OverviewWords): string {
   const nameOf = shortNames(comparedParts(compared))
   const all = mainChanges(compared, steps, ['tolerated'])
-  const texts = all.slice(0, MAX_CHANGES).map((one) => figureChange(one, nameOf(one.part), words).text)
+  const texts = all
+    .slice(0, MAX_CHANGES)
+    .map((one) => figureChange(one, nameOf(one.part), words, mainStep(one, compared, steps)).text)
   const more = all.length > MAX_CHANGES ? ` ${words('compare.more', { count: all.length - MAX_CHANGES })}` : ''
   return texts.join('; ') + more
 }
@@ -100,7 +102,9 @@ function figureChanges(
   ]
   return {
     tone: verdict === 'worse' ? 'bad' : 'ok',
-    changes: all.slice(0, MAX_CHANGES).map((one) => figureChange(one, nameOf(one.part), words)),
+    changes: all
+      .slice(0, MAX_CHANGES)
+      .map((one) => figureChange(one, nameOf(one.part), words, mainStep(one, baseline, steps))),
     note: notes.join(' ').trim(),
   }
 }
@@ -165,22 +169,55 @@ function explains(one: Changed, other: Changed, steps: readonly StepRow[]): bool
   return steps.some((row) => row.within === part.step && partKey(row) === partKey(rest))
 }
 
+/** The only step that accounts for more than half of the change of a transaction, at any depth. */
+function mainStep(
+  { part, metric, verdict }: Changed,
+  compared: ComparedParts,
+  rows: readonly StepRow[],
+): string | undefined {
+  if (part.transaction !== true) return undefined
+  const own = rows.filter(({ scenario }) => scenario === part.scenario)
+  const inside = new Set([part.step])
+  for (const name of inside) for (const row of own) if (row.within === name) inside.add(row.step)
+  const countOf = (one: ComparedPart): number => own.find((row) => partKey(row) === partKey(one))?.count ?? 0
+  const found = comparedParts(compared).filter((step) => {
+    if (step.transaction === true || step.scenario !== part.scenario || !inside.has(step.step)) return false
+    if (!changedIn(step, verdict).some((one) => kindOfMetric(one.metric) === kindOfMetric(metric))) return false
+    const same = step.metrics.find((one) => one.metric === metric.metric)
+    // A step in a loop adds its change several times.
+    return (
+      same !== undefined &&
+      (differenceOf(same) / differenceOf(metric)) * Math.max(1, countOf(step) / countOf(part)) > 0.5
+    )
+  })
+  return found.length === 1 && found[0]!.step !== part.step ? found[0]!.step : undefined
+}
+
+function differenceOf({ figures }: ComparedMetric): number {
+  return (figures[1]?.value ?? 0) - (figures[0]?.value ?? 0)
+}
+
 function largestFirst(one: Changed, other: Changed): number {
   // Longer visits and a lower rate mostly follow from slower responses.
   const follows = (metric: ComparedMetric): boolean => metric.unit !== 'ms' || kindOfMetric(metric) === 'iteration'
   const rank = ({ part, metric }: Changed): number =>
     metric.unit === 'share' ? 0 : follows(metric) ? 3 : part.transaction ? 1 : 2
-  const size = ({ metric: { figures } }: Changed): number =>
-    Math.abs((figures[1]?.value ?? 0) - (figures[0]?.value ?? 0))
+  const size = ({ metric }: Changed): number => Math.abs(differenceOf(metric))
   return rank(one) - rank(other) || size(other) - size(one)
 }
 
-function figureChange({ part, metric, verdict }: Changed, of: string, words: OverviewWords): FigureChange {
+function figureChange(
+  { part, metric, verdict }: Changed,
+  of: string,
+  words: OverviewWords,
+  step?: string,
+): FigureChange {
   const [before, now] = [0, 1].map((run) => metricValue(metric, metric.figures[run]?.value ?? null)) as [string, string]
   const figure = metric.metric === 'p50' ? words('result.median') : metricName(metric.metric, words)
   const subject = of === '' && kindOfMetric(metric) === 'time' ? words('run.latency') : of
   const name =
     subject === '' ? figure : metric.metric === 'p95' ? subject : words('result.figureOf', { name: subject, figure })
-  const text = words('result.change', { name, before, now })
+  const change = words('result.change', { name, before, now })
+  const text = step === undefined ? change : words('result.mostlyIn', { change, step })
   return { key: `${partKey(part)}${metric.metric}`, tone: verdict === 'worse' ? 'bad' : 'ok', name, before, now, text }
 }

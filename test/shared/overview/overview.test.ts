@@ -167,17 +167,35 @@ describe('the change since the baseline', () => {
     expect(texts(overview(twoRates(400).end(), baseline))).toEqual(['buy: 100 ms → 400 ms'])
   })
 
-  test('names a transaction instead of its steps', () => {
-    const slower = (name, before, now, more = {}) => ({
-      step: name,
-      metrics: [{ metric: 'p95', unit: 'ms', figures: [{ value: before }, { value: now, verdict: 'worse' }] }],
-      ...more,
-    })
-    const steps = [slower('home', 5, 10), slower('post', 200, 2400), slower('Save', 300, 2600, { transaction: true })]
-    expect(texts(overview(shop, { runs: [], verdict: 'worse', metrics: [], steps }))).toEqual([
+  const slowerStep = (name, before, now, more = {}) => ({
+    step: name,
+    metrics: [{ metric: 'p95', unit: 'ms', figures: [{ value: before }, { value: now, verdict: 'worse' }] }],
+    ...more,
+  })
+  const slowerSave = (run, ...others) => {
+    const steps = [...others, slowerStep('Save', 300, 2600, { transaction: true })]
+    return texts(overview(run, { runs: [], verdict: 'worse', metrics: [], steps }))
+  }
+
+  test('names a transaction, with the step that accounts for most of its change', () => {
+    expect(
+      slowerSave(shop, slowerStep('home', 5, 2000), slowerStep('form', 100, 200), slowerStep('post', 200, 2400)),
+    ).toEqual(['Save: 300 ms → 2.60 s, mostly in post', 'home: 5.00 ms → 2.00 s'])
+  })
+
+  test('names no step if the change is spread', () => {
+    expect(slowerSave(shop, slowerStep('form', 100, 1200), slowerStep('post', 200, 1300))).toEqual([
       'Save: 300 ms → 2.60 s',
-      'home: 5.00 ms → 10.0 ms',
     ])
+  })
+
+  test('finds that step in a loop of an inner transaction', () => {
+    const steps = [
+      step('poll', 250, { within: 'Wait', requests: 1000 }),
+      step('Wait', 2500, { transaction: true, within: 'Save' }),
+      step('Save', 2600, { transaction: true }),
+    ]
+    expect(slowerSave({ ...shop, steps }, slowerStep('poll', 20, 250))[0]).toBe('Save: 300 ms → 2.60 s, mostly in poll')
   })
 
   test('names other timings once, and the length of visits last', () => {
