@@ -36,11 +36,6 @@ export function metricUsesOf(task: WithMetrics): OwnMetric[] {
   return [...ofSteps, ...metricsOfCode(task)]
 }
 
-/** The counters that code names literally. They are 0 until they count, so that a threshold can allow none. */
-export function countersOfCode(task: WithMetrics): string[] {
-  return metricsOfCode(task).flatMap(({ name, type }) => (type === 'counter' ? name : []))
-}
-
 function metricsOfCode(task: WithMetrics): OwnMetric[] {
   return usedByCode(task, 'metrics').flatMap((use) => {
     const type = OWN_METRIC_TYPES.find((one) => use.startsWith(`${one} `))

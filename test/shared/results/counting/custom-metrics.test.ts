@@ -29,6 +29,23 @@ const counters = (from: number, to: number): Value[] =>
 const warningOf = (totals: MetricTotals) =>
   incompleteMetrics({ metrics: totals.all().map((one) => metricResult(one, 1)) })?.key
 
+test('a counter of a step is 0 until it counts', () => {
+  const spec = requireTaskSpec({
+    load: { users: 1, iterations: 4 },
+    steps: [
+      {
+        request: { url: 'http://127.0.0.1/' },
+        extract: { refusals: '$.refusals or "0"' },
+        metrics: { refusals: 'counter' },
+      },
+    ],
+    thresholds: ['refusals: count < 1'],
+  })
+  const aggregate = new RunAggregate(spec, taskLoad(spec).load)
+  aggregate.end(1000)
+  expect(aggregate.figures.thresholds()).toMatchObject([{ value: 0, ok: true }])
+})
+
 test('a counter that code names is 0 until it counts, unlike a computed name or another type', () => {
   const after =
     "if (pm.response.code === 401) { pm.metrics.counter('refusals'); pm.metrics.gauge('left', 1); pm.metrics.counter('by' + 1) }"
