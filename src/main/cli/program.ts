@@ -20,7 +20,7 @@ import type * as Tasks from './commands/tasks.ts'
 import type { TrendFlags } from './commands/trend.ts'
 import { addClusterFlags, addNodeFlags, addStoreFlags, collect, refuseJoinCode } from './input/cluster-flags.ts'
 import type { NodeFlags } from '../config/node-flags.ts'
-import { refusedSegment, withK6Arguments } from './input/k6-arguments.ts'
+import { withK6Arguments, withRefusedK6Flags } from './input/k6-arguments.ts'
 import { REQUEST_LOG_FLAGS } from './input/request-log-flags.ts'
 import type { RunFlags } from '../task-files/sources/run-flags.ts'
 import { addRunFlags, addTryFlags, withVariable } from './input/add-run-flags.ts'
@@ -131,7 +131,7 @@ export function buildProgram(entries: Entries, done: (code: number) => void, wan
 }
 
 function addRun(program: Command, entries: Entries, done: (code: number) => void): void {
-  addRunFlags(
+  const command = addRunFlags(
     program
       .command('run')
       .argument('[url|task.yaml|-]')
@@ -141,9 +141,7 @@ function addRun(program: Command, entries: Entries, done: (code: number) => void
         '\nFiles of other tools and the folder of a collection run like a task file.\nWith a k6 script, the flags of `k6 run` work too, such as --config and --no-thresholds.',
       ),
   )
-    .addOption(refusedSegment('--execution-segment'))
-    .addOption(refusedSegment('--execution-segment-sequence'))
-    .action(orExplain(entries, done, async () => (await import('./commands/run.ts')).run))
+  withRefusedK6Flags(command).action(orExplain(entries, done, async () => (await import('./commands/run.ts')).run))
 }
 
 /** The action of a command that takes a task. With `--explain`, the command itself is not even loaded. */

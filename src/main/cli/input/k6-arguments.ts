@@ -32,13 +32,27 @@ export function addK6Flags(command: Command): void {
   }
 }
 
-/** With these flags of k6, each job of a pipeline sends a fixed part of the load and has its own result. */
-export function refusedSegment(flag: string): Option {
-  return new Option(`${flag} <value>`).hideHelp().argParser(() => {
-    throw new AppError('bad-input', `${flag} is not supported: a cluster divides the load, and has one result.`, {
-      hint: 'Start "stampede worker --exit-after-run" in each job, and "stampede run --workers N" in one more. See "Workers in a matrix" in: stampede docs ci',
+const SEGMENTS = [
+  'a cluster divides the load, and has one result',
+  'Start "stampede worker --exit-after-run" in each job, and "stampede run --workers N" in one more. See "Workers in a matrix" in: stampede docs ci',
+] as const
+
+const REFUSED: Record<string, readonly [reason: string, hint: string]> = {
+  '--execution-segment <value>': SEGMENTS,
+  '--execution-segment-sequence <value>': SEGMENTS,
+  '--paused [value]': ['a run cannot be paused', 'Remove it, and start the command when the load should begin.'],
+  '--linger [value]': ['the command ends with its run', 'Remove it. "stampede history" shows the results afterwards.'],
+}
+
+/** Adds the flags of k6 that are refused with a reason. Otherwise a flag with a similar name would be suggested. */
+export function withRefusedK6Flags(command: Command): Command {
+  for (const [flags, [reason, hint]] of Object.entries(REFUSED)) {
+    const option = new Option(flags).hideHelp()
+    command.addOption(option).on(`option:${option.name()}`, () => {
+      throw new AppError('bad-input', `${option.long} is not supported: ${reason}.`, { hint })
     })
-  })
+  }
+  return command
 }
 
 /** For `run script.js`: rewrites arguments such as `-q` or `-e=A=1`, so that they mean the same as in k6. */

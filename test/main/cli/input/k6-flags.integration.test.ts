@@ -40,6 +40,14 @@ test.each([
   expect(withK6Arguments(['run', ...given.split(' ')], {}).join(' ')).toBe(`run ${read}`)
 })
 
+test.each(['--paused', '--paused=true', '--linger', '--execution-segment=0:1/2'])(
+  '%s is refused by its name',
+  async (flag) => {
+    const { code, stderr } = await run([flag, 'a.js'])
+    expect([code, stderr]).toEqual([2, expect.stringContaining(`${flag.split('=')[0]} is not supported`)])
+  },
+)
+
 test('the order of precedence is flags, environment variables, script options, configuration file', async () => {
   const path = written({
     'a.js': `export const options = { iterations: 2, batch: 2, batchPerHost: 2, userAgent: 'script', throw: true }
