@@ -58,7 +58,7 @@ export interface TryResult {
   /** `isTest`: a `pm.test`, whose `actual` is the reason why it has failed. */
   checks: ({ expression: string; ok: boolean; actual: string; isTest?: true } & Translatable)[]
   error: ({ kind: string; message: string } & Translatable) | null
-  /** The last request, after redirects. Missing if none was sent over HTTP. */
+  /** The last request, after redirects. Missing if none was sent. */
   sent?: SentRequest
   /** The drawn values, data and values of earlier steps that the response shows, by variable, such as `draw.title`. */
   values?: Record<string, string>

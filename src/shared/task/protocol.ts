@@ -80,3 +80,8 @@ export function grpcStatusText(code: number): string {
   const name = GRPC_STATUSES[code]
   return name === undefined ? String(code) : `${code} ${name}`
 }
+
+/** For example `GET https://shop.example/`. TCP has no methods. */
+export function requestLine({ method, url }: { method: string; url: string }): string {
+  return protocolOf(url) === 'tcp' ? url : `${method} ${url}`
+}

@@ -38,6 +38,7 @@ import { sparkline } from '../../../shared/charts/sparkline.ts'
 import { reachedUsers } from '../../../shared/results/views/reached-level.ts'
 import { failedShare } from '../../../shared/results/failed-requests.ts'
 import { mainRequest } from '../../../shared/task/steps/main-request.ts'
+import { requestLine } from '../../../shared/task/protocol.ts'
 
 export interface LiveViewActions {
   setRate(rate: number): Promise<unknown>
@@ -276,7 +277,7 @@ function errorShares({ errorRate, failed, endedRequests }: RunView['recent'], wo
 /** The method and URL of the run, or its number of scenarios. */
 function subject({ run: { spec }, scenarios }: RunView, word: ReturnType<typeof words>): string {
   return scenarios === undefined
-    ? `${mainRequest(spec).method} ${mainRequest(spec).url}`
+    ? requestLine(mainRequest(spec))
     : word(scenarios.length === 1 ? 'oneScenario' : 'scenarioCount', { n: scenarios.length })
 }
 

@@ -27,6 +27,7 @@ import { tableLines } from './table-lines.ts'
 import { targetRows } from './target-rows.ts'
 import { fit, pad, painter, visible } from './terminal.ts'
 import { eventLine, isPrinted, words, type Word } from './words.ts'
+import { requestLine } from '../../../shared/task/protocol.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -142,7 +143,7 @@ function countRows(summary: Summary, row: Row, word: Words<Word>, more: readonly
 /** The method and URL of the run, or its number of scenarios. */
 function subject({ run, scenarios }: Summary, word: Words<Word>): string {
   return scenarios === undefined
-    ? `${run.method} ${run.target}`
+    ? requestLine({ method: run.method, url: run.target })
     : word(scenarios.length === 1 ? 'oneScenario' : 'scenarioCount', { n: scenarios.length })
 }
 

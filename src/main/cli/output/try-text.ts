@@ -8,6 +8,7 @@ import { texts, type Language } from '../../../shared/messages/message.ts'
 import { maskBody, maskHead, maskHeader, maskResponseBody } from '../../../shared/task/masking.ts'
 import { visible, type painter } from './terminal.ts'
 import { encodedLinkIn } from '../../../shared/task/steps/followed-links.ts'
+import { requestLine } from '../../../shared/task/protocol.ts'
 
 /** Writes requests and responses for people, with `>` before what is sent and `<` before what is received. */
 
@@ -70,17 +71,17 @@ export function resultLine(hasPassed: boolean, isComplete: boolean, style: TrySt
 }
 
 function stepLines(step: TryStep, style: TryStyle): string[] {
-  const { name, method, url, ok, sent, head, body, page, timings, extracted, checks, error } = step
+  const { name, ok, sent, head, body, page, timings, extracted, checks, error } = step
   const { language } = style
   const status = step.grpcStatus === undefined ? step.status : `gRPC ${step.grpcStatus}`
   const answer = step.answer && answerText(step.answer)
-  const title = [name || `${method} ${url}`, status, `${timings.totalMs.toFixed(1)} ms`, answer]
+  const title = [name || requestLine(step), status, `${timings.totalMs.toFixed(1)} ms`, answer]
     .filter(Boolean)
     .join('  ')
   const withBody = (lines: string[], text: string): string[] =>
     text === '' ? lines : [...lines, ...(lines.length === 0 ? [] : ['']), ...bodyLines(text, style)]
   const binary = (bytes: number): string => `(${WORDS.binary[language]}, ${bytes} B)`
-  const request = [`${method} ${url}`, ...(sent?.headers ?? []).map((field) => field.join(': '))]
+  const request = [requestLine(step), ...(sent?.headers ?? []).map((field) => field.join(': '))]
   const response = head.split('\r\n').filter(Boolean)
   const received =
     page !== undefined && page.text !== '' && !ok && !style.isFull

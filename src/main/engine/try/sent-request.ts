@@ -33,15 +33,23 @@ export function watchRequests(source: RequestSource, built: (n: number, parts: R
 export function withReports(create: CreateLane, report: (request: CompiledRequest) => void): CreateLane {
   return (request, options, sink) => {
     let parts: RequestParts = request
-    if (request.source !== undefined) watchRequests(request.source, (_, built) => (parts = built))
+    let { message } = request
+    const { source } = request
+    if (source !== undefined) watchRequests(source, (_, built) => (parts = built))
+    if (source !== undefined && message?.payload != null) {
+      const [written, payloadFor] = [message, source.payloadFor.bind(source)]
+      // The written payload has marks in place of its variables.
+      message = { ...written, payload: null }
+      source.payloadFor = (n) => (message = { ...written, payload: payloadFor(n) }).payload
+    }
     const sent: typeof sink.sent = (...input) => {
-      report({ ...request, ...parts })
+      report({ ...request, ...parts, message })
       sink.sent(...input)
     }
     const own = new ExchangeDetails()
     let details = own
     const done: typeof sink.done = (...result) => {
-      report(withSentTrace({ ...request, ...parts }, details))
+      report(withSentTrace({ ...request, ...parts, message }, details))
       sink.done(...result)
     }
     return create(request, options, { ...sink, sent, done, detailsOf: (n) => (details = sink.detailsOf?.(n) ?? own) })
@@ -60,16 +68,18 @@ export function describeSent(request: CompiledRequest, lane: LaneName): SentRequ
 }
 
 export function sentUrl(
-  { secure, host, port, message, grpc }: Origin & Partial<CompiledRequest>,
+  { secure, host, port, method, message, grpc }: Origin & Partial<CompiledRequest>,
   path: string,
 ): string {
-  const authority = `${host.includes(':') ? `[${host}]` : host}${port === (secure ? 443 : 80) ? '' : `:${port}`}`
+  const name = host.includes(':') ? `[${host}]` : host
+  if (message != null && method === 'TCP') return `${secure ? 'tls' : 'tcp'}://${name}:${port}`
+  const authority = `${name}${port === (secure ? 443 : 80) ? '' : `:${port}`}`
   const scheme = grpc !== undefined ? 'grpc' : message == null ? 'http' : 'ws'
   return maskUrl(`${scheme}${secure ? 's' : ''}://${authority}${path}`)
 }
 
 function headersOf(request: CompiledRequest, lane: LaneName): CompiledRequest['headers'] {
-  if (lane === 'websocket') return request.headers
+  if (lane === 'websocket' || lane === 'tcp') return request.headers
   if (lane === 'http1') return [...request.headers, ...(forwardingOf(request)?.headers ?? [])]
   const { headers } = request
   const host = findHeader(headers, 'host') ?? request.host

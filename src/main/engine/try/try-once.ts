@@ -189,7 +189,7 @@ async function attempt(
   let sent: TryResult['sent']
   const loadReporting = async (lane: LaneName, logsIn = false): Promise<CreateLane> =>
     withReports(await (logsIn ? loadChallengeLane() : loadLane(lane)), (last) => {
-      if (last.message === null) sent = describeSent(last, lane)
+      sent = describeSent({ ...last, body: last.message?.payload ?? last.body }, lane)
     })
   const createLane = await loadReporting(choice.lane, request.login !== undefined)
   const { exchange, error, firstByteMs, totalMs } = reportOf(

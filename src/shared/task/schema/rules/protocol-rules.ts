@@ -207,10 +207,12 @@ function authProblems({ auth, request }: TaskSpec): Problem[] {
   if (protocol === 'tcp') return [problem('auth', msg('tcp.noAuth'), msg('tcp.useSend'))]
   if (auth.type !== 'oauth2' && protocol !== 'websocket') return []
   const why = auth.type === 'oauth2' ? msg('auth.tokenOnce') : msg('auth.webSocketOnce')
-  const varying = authTexts(auth).filter(({ text }) =>
-    variablesOf(text).some(({ kind }) => kind !== 'env' && kind !== 'vars'),
-  )
+  const varying = authTexts(auth).filter(({ text }) => mayChange(text))
   return varying.map(({ path }) => problem(path, msg('auth.variablesFixed', { reason: why }), msg('hint.useOne')))
+}
+
+function mayChange(text: string): boolean {
+  return variablesOf(text).some(({ kind }) => kind !== 'env' && kind !== 'vars')
 }
 
 function expectProblems({ request }: TaskSpec, protocol: Exclude<Protocol, 'http'>, sends: boolean): Problem[] {
@@ -259,12 +261,18 @@ function tcpProblems(spec: TaskSpec, has: (name: string) => boolean): Problem[] 
   ]
 }
 
-/** Without steps, a WebSocket is opened once for many iterations. So only its messages can contain variables. */
+/** Without steps, a WebSocket is opened once for many iterations. So only its messages can vary. */
 function openingProblems({ request }: TaskSpec): Problem[] {
   const fixed = templatesOf(request).filter(({ path }) => !/^request\.(?:send|heartbeat)/.test(path))
   return fixed
-    .filter(({ text }) => hasVariables(text))
-    .map(({ path }) => problem(path, msg('webSocket.variables'), msg('webSocket.variablesInSend')))
+    .filter(({ text }) => mayChange(text))
+    .map(({ path }) =>
+      problem(
+        path,
+        msg('auth.variablesFixed', { reason: msg('auth.webSocketOnce') }),
+        msg('webSocket.variablesInSend'),
+      ),
+    )
 }
 
 function transportProblems(protocol: Protocol, { transport }: TaskSpec, written: Record<string, unknown>): Problem[] {
