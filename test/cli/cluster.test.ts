@@ -132,7 +132,7 @@ describe.concurrent('commands on a cluster', () => {
   }) => {
     await create(terminal, nginx, '100/s', '1s')
     expect(await terminal.outputOf('task', 'start', 'ordered')).toContain(
-      'The cluster has no master at the moment; the next one executes the command.',
+      'The cluster has no master at the moment; the run fails unless one appears within 50 s.',
     )
     const serve = await cluster.serve('desk')
     await until('the run is over', async () =>

@@ -1,5 +1,6 @@
 import { isLeftBySearch } from '../../../shared/task/running/search-task.ts'
 import { setTimeout } from 'node:timers/promises'
+import { START_KEPT_MS } from '../../../shared/cluster/timings.ts'
 import { visibleLines } from '../../../shared/control-characters.ts'
 import { msg } from '../../../shared/messages/en/interruptions.ts'
 import { AppError } from '../../../shared/errors.ts'
@@ -41,6 +42,7 @@ import { shownUnit } from '../../../shared/task/workload/visit-length.ts'
 import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
 import { mainRequest } from '../../../shared/task/steps/main-request.ts'
 import { hasScenarios, scenarioNames } from '../../../shared/task/parts.ts'
+import { requestLine } from '../../../shared/task/protocol.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -54,7 +56,7 @@ export async function list(flags: StoreFlags): Promise<number> {
     process.stdout.write('There are no tasks yet. Create one: stampede init, then stampede task create task.yaml\n')
   for (const task of tasks)
     process.stdout.write(
-      `${shortId(task.id)}  ${task.status.padEnd(19)} ${loadOf(task).padEnd(24)} ${task.spec.name}  ${mainRequest(task.spec).method} ${mainRequest(task.spec).url}\n`,
+      `${shortId(task.id)}  ${task.status.padEnd(19)} ${loadOf(task).padEnd(24)} ${task.spec.name}  ${requestLine(mainRequest(task.spec))}\n`,
     )
   return 0
 }
@@ -130,7 +132,7 @@ export async function start(id: string, flags: StoreFlags & { drop?: string[] },
     if (flags.json === true) printJson({ taskId: task.id, runId, servers })
     else
       process.stdout.write(
-        `${planLines(prepared.spec, 'en')}Starting ${task.spec.name} on the cluster, run ${runId}. ${serversText(prepared, hasScript(task.spec)).text}${await masterNote(cluster)}\n`,
+        `${planLines(prepared.spec, 'en')}Starting ${task.spec.name} on the cluster, run ${runId}. ${serversText(prepared, hasScript(task.spec)).text}${await masterNote(cluster, `the run fails unless one appears within ${START_KEPT_MS / 1000} s`)}\n`,
       )
     return null
   })
@@ -298,10 +300,8 @@ async function changeRate(access: StoreAccess, task: Task, value: string, { scen
 type Cluster = NonNullable<StoreAccess['cluster']>
 
 /** Returns a note for the user if there is no master. The command then waits in the store for the next one. */
-async function masterNote(cluster: Cluster): Promise<string> {
-  return (await cluster.master()) === null
-    ? ' The cluster has no master at the moment; the next one executes the command.'
-    : ''
+async function masterNote(cluster: Cluster, outlook = 'the next one executes the command'): Promise<string> {
+  return (await cluster.master()) === null ? ` The cluster has no master at the moment; ${outlook}.` : ''
 }
 
 function printJson(value: unknown): number {
