@@ -343,7 +343,7 @@ export const BY_WARNING: Record<string, Row> = {
   },
   'users-idle': {
     ...warned,
-    task: { load: { users: 2, iterations: 1, ramp: '2m' } },
+    task: { load: { users: 2, iterations: 1, ramp: '8s' } },
     says: /1 of 2 users never started/,
   },
   'failed-steps': {

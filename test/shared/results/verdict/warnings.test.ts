@@ -10,6 +10,7 @@ import { sample, spec, times } from '../../samples.ts'
 import { endingText } from '../ending-text.ts'
 import { judgesErrors } from '../../../../src/shared/results/verdict/warnings.ts'
 import { hasTeardown, lightSpec } from '../../../../src/shared/task/stored/large-texts.ts'
+import { ScenarioRun } from '../../scenario-run.ts'
 
 const LOAD = { rate: 1000, duration: '1s' }
 const NO_TIMES = new Histogram().encode()
@@ -116,6 +117,22 @@ test.each([
 ])('%i cancelled iterations of 1,000 give the warnings %j', (cancelled, kinds) => {
   const { warnings } = summaryOf(spec(LOAD, ['p95<500ms']), { completed: 1000 - cancelled, cancelled }).ending
   expect(warnings.map(({ kind }) => kind).filter((kind) => kind !== 'rate-not-reached')).toEqual(kinds)
+})
+
+test('cancelled iterations are reported for each scenario, even if they are few among all', () => {
+  const scenario = (rate: number, cancelled: number) => ({
+    load: { rate, duration: '2s' },
+    each: () => ({ response: times(rate - cancelled, 5000), cancelled }),
+  })
+  const run = new ScenarioRun({ browse: scenario(1000, 0), buy: scenario(10, 2), pay: scenario(10, 3) })
+  const found = run
+    .until(2)
+    .end()
+    .ending.warnings.filter(({ kind }) => kind === 'cut-short')
+  expect(found.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/^buy: 4 of 20 /),
+    expect.stringMatching(/^pay: 6 of 20 /),
+  ])
 })
 
 test.each([
