@@ -45,7 +45,8 @@ export function reachedLimit({ summary, limits, behind }: Tested, spec: TaskSpec
   if (lacksOnlyLoad && limits.includes('ofNode')) return 'generator'
   const isAtRps = summary.requests.perSecond >= NEAR_RPS * (rpsOf(spec.script) ?? Infinity)
   if (lacksOnlyLoad && (limits.includes('maxRate') || isAtRps)) return 'max-rate'
-  if (lacksOnlyLoad && limits.includes('iterations')) return 'pool'
+  // A larger pool is no help if its iterations wait for connections.
+  if (lacksOnlyLoad && limits.includes('iterations') && !limits.includes('connections')) return 'pool'
   if (isSuccess(cause) && behind === undefined) return null
   if (behind === undefined && unmet.every((about) => about === 'failures') && failsByItself(summary)) return 'script'
   const hasOwnCap = workloadsIn(spec).some(({ spec: { load } }) => load.rate !== undefined && 'connections' in load)

@@ -18,3 +18,15 @@ test('a level whose connections are all refused has no responses', () => {
   const summary = new ScenarioRun({ shop: { load, request, each } }, []).until(5).end()
   expect(figuresOf(summary, {}).responses).toBe(0)
 })
+
+test.each([
+  [['iterations'], 'pool'],
+  [['connections', 'iterations'], 'target'],
+])('a level that has dropped load at the limits %j is limited by the %s', (limits, by) => {
+  const task = spec({ rate: 100, duration: '5s' }, ['dropped<1'])
+  const each = () => ({ response: times(60, 5000), dropped: 40 })
+  const summary = new ScenarioRun({ shop: { load: task.load, request: task.request, each } }, task.thresholds)
+    .until(5)
+    .end()
+  expect(reachedLimit({ summary, limits }, task)).toBe(by)
+})

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import SwitchField from '../components/SwitchField.vue'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft/draft.ts'
@@ -10,11 +11,16 @@ import HourlyGoal from './HourlyGoal.vue'
 import LoadAmount from './load/LoadAmount.vue'
 import LoadCard from './load/LoadCard.vue'
 import { isSingleRequest } from '../../../shared/task/steps/steps.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import { focusAdded } from './fields/focus-added.ts'
 
 /** The load of the task, or the load and start time of the selected scenario. */
 const props = defineProps<{ draft: Draft }>()
 const { t } = useText()
+const workload = computed(() => {
+  const { spec, scenario } = props.draft
+  return (spec && workloadsIn(spec).find(({ name }) => name === (scenario?.name.trim() ?? ''))?.spec) ?? null
+})
 
 /** Turns an ordinary task into its first scenario, and adds a second one. */
 function separate(): void {
@@ -27,7 +33,7 @@ function separate(): void {
   <LoadCard
     :load="draft.workload.load"
     :spec="draft.load"
-    :timeout="draft.transport.timeout"
+    :task="workload"
     :unit="draft.workload.stepwise || draft.form.script !== null ? 'iter/s' : 'req/s'"
   >
     <div v-if="draft.scenario" class="fields">

@@ -136,7 +136,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
     this.#code = hasStepCode(spec) ? new CodeResults(spec) : null
     this.#declaredRequests = isScript ? null : maxRequests(spec)
     this.#timedChecks = isScript ? [] : timedChecks(spec)
-    this.#limits = newLimits(spec)
+    this.#limits = new ReachedLimits()
     this.#delay = newDelay(spec, load)
     this.#load = load
     this.#comparison = this.#newComparison(task)
@@ -481,7 +481,7 @@ export class RunAggregate implements Measurement, MeasuredRun {
     this.#endedAtMs = saved.endedAtMs
     this.#events = saved.events
     if (saved.delay !== undefined) this.#delay.restore(saved.delay)
-    this.#limits = newLimits(spec, saved)
+    this.#limits = new ReachedLimits(saved)
     this.scriptFailure = saved.scriptFailure ?? null
     this.log = mergeLogs([saved])
     this.reached = mergeServers([saved])
@@ -553,10 +553,6 @@ function minIterationMs(total: TallyTotal, delay: GeneratorDelay): number {
 /** The part of the median schedule lag that the generators may have caused, ms. */
 function typicalDelayMs({ times: { lag } }: TallyTotal, { delays }: GeneratorDelay): number {
   return delays.count > lag.count / 2 ? Math.min(statMs(lag, 50) ?? 0, statMs(delays, 50) ?? 0) : 0
-}
-
-function newLimits(spec: Workload, saved?: SavedLimits): ReachedLimits {
-  return new ReachedLimits(hasScript(spec) || (spec.load.maxInFlight ?? spec.load.userPool) !== undefined, saved)
 }
 
 /** A step's request can wait for the event loop twice: after the pause before it, and for its response. */

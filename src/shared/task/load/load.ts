@@ -334,10 +334,9 @@ export function levelsOf(load: LoadPlan, endMs: number): [ms: number, level: num
 const DEFAULT_MAX_CONNECTIONS = 4000
 
 /**
- * Compiles a parsed load. `timeoutMs` is the limit for one request, `thinkMs` the most time that one iteration spends
- * in pauses. Throws AppError `bad-input` for a load that would never end.
+ * Compiles a parsed load. `iterationMs` is the time that the default `maxInFlight` allows for one iteration. Throws AppError `bad-input` for a load that would never end.
  */
-export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_MS, thinkMs = 0): LoadPlan {
+export function compileLoad(spec: LoadSpec, iterationMs: number = DEFAULT_TIMEOUT_MS): LoadPlan {
   const waitMs = durationInMs(spec.startAfter)
   const warmupMs = excludedRampMs(spec) + durationInMs(spec.warmup)
   if (isClosed(spec)) return closedAfter(closed(spec, warmupMs), waitMs)
@@ -350,7 +349,7 @@ export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_
     warmupMs: waitMs + warmupMs,
     arrivals: spec.arrivals ?? 'uniform',
     maxConnections: spec.connections ?? DEFAULT_MAX_CONNECTIONS,
-    maxInFlight: spec.maxInFlight ?? spec.userPool ?? defaultMaxInFlight(profile, timeoutMs, thinkMs),
+    maxInFlight: spec.maxInFlight ?? spec.userPool ?? defaultMaxInFlight(profile, iterationMs),
   }
 }
 
@@ -482,8 +481,7 @@ export function roundedInstant(ms: number): number {
 }
 
 /** Default limit of iterations in flight: enough for one full iteration at the peak rate, between 1,000 and 100,000. */
-export function defaultMaxInFlight(profile: LoadProfile, timeoutMs: number = DEFAULT_TIMEOUT_MS, thinkMs = 0): number {
-  const iterationMs = Math.min(timeoutMs, DEFAULT_TIMEOUT_MS) + thinkMs
+export function defaultMaxInFlight(profile: LoadProfile, iterationMs: number): number {
   const waiting = Math.ceil((peakRate(profile) * iterationMs) / 1000)
   return Math.min(100_000, Math.max(1000, waiting))
 }

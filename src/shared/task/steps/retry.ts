@@ -31,10 +31,3 @@ export function backoffMs(rule: RetryRule, retries: number, random: number): num
 export function retriesOf({ retry }: Pick<StepSpec, 'retry'>): number {
   return retry === undefined ? 0 : retryRule(retry).times
 }
-
-/** The longest sum of the back-offs of a step, ms. `Retry-After` can ask for more. */
-export function longestBackoffsMs({ retry }: Pick<StepSpec, 'retry'>): number {
-  if (retry === undefined) return 0
-  const rule = retryRule(retry)
-  return Array.from({ length: rule.times }, (_, i) => backoffMs(rule, i, 1)).reduce((sum, ms) => sum + ms, 0)
-}

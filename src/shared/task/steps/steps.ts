@@ -7,7 +7,7 @@ import { hasVariables } from '../expressions/template-text.ts'
 import { codeValues } from './code-values.ts'
 import { sumOfFlow } from './flow.ts'
 import { UNTIL_END } from './hold.ts'
-import { longestBackoffsMs, MAX_RETRY_WAIT_MS, retriesOf } from './retry.ts'
+import { MAX_RETRY_WAIT_MS, retriesOf } from './retry.ts'
 import { isClosed, totalIterations } from '../load/load.ts'
 import { callsGrpc } from '../protocol.ts'
 import { scenarioOptions, type ScriptSpec } from '../script.ts'
@@ -148,10 +148,16 @@ export function iterationSpec(spec: Workload): Workload {
     : spec
 }
 
-/** Longest total pause within one iteration, ms. */
-export function longestThinkMs(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
-  const ofSteps = highestSum(spec, (step) => longestPauseMs(step) + longestBackoffsMs(step) + holdMs(step, DAY_MS))
-  return ofSteps + longestFlowPausesMs(spec.flow) + longestWaitsMs(spec.flow)
+/** Timeouts are noticed a little late, and random arrivals come in bursts. */
+const SPARE_FACTOR = 1.2
+
+/**
+ * The time that the default `maxInFlight` allows for one iteration, ms. It exceeds all timeouts and pauses, so that a slow
+ * target causes timeouts and not drops. A script gets 10 s: its requests are unknown, and its users need much memory.
+ */
+export function allowedIterationMs(spec: TaskSpec): number {
+  if (hasScript(spec)) return DEFAULT_TIMEOUT_MS
+  return Math.min(DAY_MS, SPARE_FACTOR * longestIterationMs(spec, DAY_MS))
 }
 
 /** The defaults of k6 for `gracefulStop` and `maxDuration`. */
@@ -162,8 +168,9 @@ const LONGEST_ITERATIONS = '10m'
  * Longest possible duration of one iteration, ms: the full timeout of every request (twice if redirects are followed)
  * and all pauses. For a script: how long its iterations may go on after the last one has begun. Code in steps, which may
  * wait and repeat steps, gets that time in addition.
+ * @param untilEndMs what `hold: end` counts for.
  */
-export function longestIterationMs(spec: TaskSpec): number {
+export function longestIterationMs(spec: TaskSpec, untilEndMs = 0): number {
   if (hasScript(spec)) return longestScriptMs(spec)
   const requestMs = (parseDuration(spec.transport.timeout) ?? DEFAULT_TIMEOUT_MS) * (spec.transport.follow ? 2 : 1)
   if (spec.steps === undefined) return requestMs
@@ -171,7 +178,8 @@ export function longestIterationMs(spec: TaskSpec): number {
   const stepMs = (step: StepSpec): number =>
     (step.embedded === undefined ? 1 : 3) * requestMs + retriesOf(step) * (MAX_RETRY_WAIT_MS + requestMs)
   const ofSteps =
-    highestSum(spec, (step) => stepMs(step) + longestPauseMs(step) + holdMs(step, 0)) + longestFlowPausesMs(spec.flow)
+    highestSum(spec, (step) => stepMs(step) + longestPauseMs(step) + holdMs(step, untilEndMs)) +
+    longestFlowPausesMs(spec.flow)
   return ofSteps + longestWaitsMs(spec.flow) + (hasStepCode(spec) ? GRACEFUL_STOP_MS + longestCountedMs(spec.load) : 0)
 }
 

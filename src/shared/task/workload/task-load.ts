@@ -13,9 +13,8 @@ import {
   writtenIterations,
 } from '../load/load.ts'
 import { phaseOf, startTimeOf } from '../load/script-load.ts'
-import { parseDuration } from '../../duration.ts'
 import { readsIterationNumbers, dataUsed } from '../stored/large-texts.ts'
-import { longestThinkMs } from '../steps/steps.ts'
+import { allowedIterationMs } from '../steps/steps.ts'
 import type { LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
 import type { TaskSpec } from '../task.ts'
 import { scenarioOptions } from '../script.ts'
@@ -56,15 +55,10 @@ export function limitingData(
  * Compiles the load of a task. If data in `unique` mode runs out before the planned end, the load is shortened to the
  * number of rows. Throws AppError `bad-input` for a load that would never end.
  */
-export function taskLoad(
-  spec: Pick<TaskSpec, 'script' | 'data' | 'draw' | 'request' | 'steps' | 'stepOrder' | 'flow' | 'load'> & {
-    transport: Pick<TaskSpec['transport'], 'timeout'>
-    tags?: TaskSpec['tags']
-  },
-): { load: LoadPlan; endsWith: LimitingData | null } {
+export function taskLoad(spec: TaskSpec): { load: LoadPlan; endsWith: LimitingData | null } {
   const startAfter = startTimeOf(spec)
   const delayed = startAfter === undefined ? spec.load : { ...spec.load, startAfter }
-  const load = compileLoad(delayed, parseDuration(spec.transport.timeout) ?? undefined, longestThinkMs(spec))
+  const load = compileLoad(delayed, allowedIterationMs(spec))
   if (load.model === 'closed' && reliesOnNumbers(spec)) load.keepsNumbers = true
   if (load.model === 'closed' && spec.script !== undefined && userStages(spec.load).length > 0) load.wholeSteps = true
   const phase = phaseOf(spec)
@@ -126,12 +120,9 @@ export function withinTotals(spec: TaskSpec, profile: LoadProfile, warmupMs: num
 
 /** The load after a change of its rate. The default `maxInFlight` grows with the rate, and never falls. */
 export function withProfile(spec: TaskSpec, load: OpenLoad, profile: LoadProfile): OpenLoad {
-  const timeoutMs = parseDuration(spec.transport.timeout) ?? undefined
   const { connections = 0, userPool, maxInFlight: limit = userPool } = spec.load
   const maxInFlight =
-    limit === undefined
-      ? defaultMaxInFlight(profile, timeoutMs, longestThinkMs(spec))
-      : scaledLimit(limit, load.limitScale)
+    limit === undefined ? defaultMaxInFlight(profile, allowedIterationMs(spec)) : scaledLimit(limit, load.limitScale)
   return {
     ...movedTo(load, profile.waitMs),
     profile,

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ThinkQueue } from '../../../../src/main/engine/iteration/flow/think-queue.ts'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
-import { longestThinkMs } from '../../../../src/shared/task/steps/steps.ts'
+import { longestIterationMs } from '../../../../src/shared/task/steps/steps.ts'
 import { accepted, problemsOf } from '../../../shared/task/parse-spec.ts'
 import { runCode } from '../../../support/code-run.ts'
 import { startSite } from '../../../support/site.ts'
@@ -61,7 +61,7 @@ test('the variables of a pause are checked, and it counts as the longest one', (
     steps: [{ name: 'a', request: { url: 'a.test' }, thinkTime }],
     ...more,
   })
-  expect(longestThinkMs(accepted(task('{{vars.a}}ms-{{int 5 9}}s', { vars: { a: 1 } })))).toBe(600_000)
+  expect(longestIterationMs(accepted(task('{{vars.a}}ms-{{int 5 9}}s', { vars: { a: 1 } })))).toBe(610_000)
   expect(problemsOf(task('{{step.a}}s', { flow: ['a', { pause: '{{vars.b}}' }] }))).toEqual({
     'steps[0].thinkTime': expect.stringContaining('extract'),
     'flow[1].pause': expect.stringContaining('b'),

@@ -100,8 +100,8 @@ test('another master can continue a run from its state as plain JSON', () => {
 })
 
 test.each([
-  [{}, { maxInFlight: 8000, maxConnections: 4000 }],
-  [{ connections: 20 }, { maxInFlight: 8000, maxConnections: 20 }],
+  [{}, { maxInFlight: 9600, maxConnections: 4000 }],
+  [{ connections: 20 }, { maxInFlight: 9600, maxConnections: 20 }],
   [{ maxInFlight: 50 }, { maxInFlight: 50, maxConnections: 4000 }],
 ])('with the limits %o, only default limits rise with the rate, and none falls with it', (limits, expected) => {
   const run = begun(runningTask({ spec: specOf({ load: { rate: 10, duration: '60s', ...limits } }) }))

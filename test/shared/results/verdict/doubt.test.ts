@@ -34,8 +34,8 @@ function runOf(
   }
   return run
 }
-function summaryFor(run: RunAggregate, thresholds: string[] = []): Summary {
-  run.end(10_000)
+function summaryFor(run: RunAggregate, thresholds: string[] = [], endMs = 10_000): Summary {
+  run.end(endMs)
   return summarize(run, {
     version: '1',
     lane: 'http1',
@@ -257,16 +257,33 @@ test('a warning names a pool of users that is too small', () => {
   expect(summaryFor(run).ending.warnings[0].text).toMatch(/with 5 iterations in progress.*load\.users/)
 })
 
-test('a warning names the target if it is so slow that the default limit of iterations is reached', () => {
+test('a warning names the default limit of iterations too', () => {
   const load = { rate: 100, duration: '10s' }
   const run = new RunAggregate(spec(load, []), compileLoad(load))
   for (let s = 0; s < 10; s++) {
     run.add('a', sample(s, { response: times(60, 9_000_000), dropped: 40 }, { inFlight: 1000, connections: 1000 }))
     run.closeSecond(s)
   }
-  expect(summaryFor(run).ending.warnings[0].text).toMatch(
-    /^The target handled only 60 req\/s of 100 req\/s; the generator was fast/,
-  )
+  expect(summaryFor(run).ending.warnings[0].text).toMatch(/^Only 60 req.* with 1,000 iterations in progress/)
+})
+
+test('a warning names the limit of iterations if it has dropped much of a short spike', () => {
+  const stages = [
+    [10, '0s'],
+    [10, '30s'],
+    [1000, '0s'],
+    [1000, '1s'],
+    [10, '0s'],
+    [10, '9s'],
+  ].map(([target, duration]) => ({ target, duration }))
+  const load = { stages, maxInFlight: 50 }
+  const run = new RunAggregate(spec(load, []), compileLoad(load))
+  for (let s = 0; s < 40; s++) {
+    const spike = sample(s, { response: times(100, 2000), dropped: 900 }, { inFlight: 50 })
+    run.add('a', s === 30 ? spike : sample(s, { response: times(10, 2000) }))
+    run.closeSecond(s)
+  }
+  expect(summaryFor(run, [], 40_000).ending.warnings[0].text).toContain('with 50 iterations in progress')
 })
 
 test('a warning does not give the means of a ramp as what the target handled', () => {
@@ -279,7 +296,7 @@ test('a warning does not give the means of a ramp as what the target handled', (
       sample(
         s,
         { response: times(handled, 9_000_000), dropped: 10 + 20 * s - handled },
-        { inFlight: 2000, connections: 2000 },
+        { inFlight: 500, connections: 500 },
       ),
     )
     run.closeSecond(s)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parseCondition, formatCondition } from '../../../../src/shared/task/expressions/condition.ts'
-import { longestIterationMs, longestThinkMs } from '../../../../src/shared/task/steps/steps.ts'
+import { longestIterationMs } from '../../../../src/shared/task/steps/steps.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const request = { url: 'http://shop.test/' }
@@ -274,7 +274,6 @@ describe('the longest iteration', () => {
       }),
     )
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems))
-    expect(longestThinkMs(parsed.value)).toBe(10_000)
     expect(longestIterationMs(parsed.value)).toBe(8 * 3000 + 10_000)
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { checkLabels, longestIterationMs, longestThinkMs, stepTasks } from '../../../../src/shared/task/steps/steps.ts'
+import { checkLabels, longestIterationMs, stepTasks } from '../../../../src/shared/task/steps/steps.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
 import { accepted, problemsOf } from '../parse-spec.ts'
@@ -74,11 +74,11 @@ describe('a task with steps', () => {
     expect(taskLoad(spec).endsWith).toEqual({ name: 'users', rows: 5, iterations: 5 })
   })
 
-  it('has a longest pause: the sum in a sequence, the maximum with weighted steps', () => {
+  it('has a longest iteration: the sum in a sequence, the maximum with weighted steps', () => {
     const steps = [{ ...login, thinkTime: '500ms' }, list]
-    expect(longestThinkMs(accepted({ load, steps, data }))).toBe(3500)
+    expect(longestIterationMs(accepted({ load, steps, data }))).toBe(23_500)
     expect(
-      longestThinkMs(
+      longestIterationMs(
         accepted({
           load,
           stepOrder: 'weighted',
@@ -89,7 +89,18 @@ describe('a task with steps', () => {
           data,
         }),
       ),
-    ).toBe(3000)
+    ).toBe(13_000)
+  })
+
+  const get = (name: string, more = {}) => ({ name, request: { url: 'http://a.test/' }, ...more })
+  it.each<[string, object, number]>([
+    ['the default timeout', { request: get('a').request }, 2400],
+    ['a long timeout', { request: get('a').request, transport: { timeout: '60s' } }, 14_400],
+    ['each step and pause', { steps: [get('a', { thinkTime: '5s' }), get('b'), get('c')] }, 8400],
+    ['no more than 100,000', { request: get('a').request, transport: { timeout: '10m' } }, 100_000],
+    ['10 s of a script', { script: { file: 'a.js', modules: { 'a.js': 'export default () => {}' } } }, 2000],
+  ])('allows for %s in the default limit of iterations in progress', (_, task, maxInFlight) => {
+    expect(taskLoad(accepted({ load: { rate: 200, duration: '1m' }, ...task })).load).toMatchObject({ maxInFlight })
   })
 
   const plain = { name: 'a', request: { url: 'http://a.test/' } }

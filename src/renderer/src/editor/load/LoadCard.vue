@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { parseDuration } from '../../../../shared/duration.ts'
 import { count, type RateUnit } from '../../../../shared/format.ts'
 import { compileLoad } from '../../../../shared/task/load/load.ts'
-import type { LoadSpec } from '../../../../shared/task/task.ts'
+import { allowedIterationMs } from '../../../../shared/task/steps/steps.ts'
+import type { LoadSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import CardBox from '../../components/CardBox.vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useText } from '../../locales/use-text.ts'
@@ -18,10 +18,10 @@ import LoadOptions from './LoadOptions.vue'
 /**
  * The load settings: a rate or a number of virtual users, in one of several shapes. The slot takes extra fields.
  * `spec`: the parsed load, or null while the form is incomplete.
- * `timeout`: the request timeout.
+ * `task`: the parsed workload, or null while its form is incomplete.
  * `unit`: the unit of rates.
  */
-const props = defineProps<{ load: LoadForm; spec: LoadSpec | null; timeout: string; unit: RateUnit }>()
+const props = defineProps<{ load: LoadForm; spec: LoadSpec | null; task: TaskSpec | null; unit: RateUnit }>()
 const { t } = useText()
 const models = computed(() => [
   { value: 'open' as const, label: t('editor.byRate') },
@@ -34,11 +34,15 @@ const userShapes = computed(() =>
   (['constant', 'ramp', 'custom'] as const).map((value) => ({ value, label: t(`shape.${value}`) })),
 )
 const plan = computed(() =>
-  props.spec === null ? null : compileLoad(props.spec, parseDuration(props.timeout) ?? undefined),
+  props.spec === null
+    ? null
+    : compileLoad(props.spec, props.task === null ? undefined : allowedIterationMs(props.task)),
 )
 /** The placeholder of the "Max in flight" field: the limit that applies if the field is empty. */
 const automaticLimit = computed(() =>
-  plan.value?.model === 'open' ? t('editor.autoOf', { count: count(plan.value.maxInFlight) }) : t('editor.auto'),
+  plan.value?.model === 'open' && props.task !== null
+    ? t('editor.autoOf', { count: count(plan.value.maxInFlight) })
+    : t('editor.auto'),
 )
 </script>
 

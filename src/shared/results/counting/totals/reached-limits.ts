@@ -1,5 +1,5 @@
 import { sum } from '../../../sum.ts'
-import type { LoadPlan } from '../../../task/load/load.ts'
+import { dueBefore, type LoadPlan } from '../../../task/load/load.ts'
 import type { Sample } from '../../sample.ts'
 import type { Point } from '../../summary.ts'
 
@@ -29,6 +29,8 @@ export interface SavedLimits {
   crowdedSeconds?: number
   /** Seconds in which arrivals were dropped because too many iterations were in progress. */
   droppingSeconds?: number
+  /** The arrivals that were dropped in those seconds. */
+  dropped?: number
   /** The limit that a node last reported as reached, the second of that report, and the number of such seconds. */
   nodeLimit?: { iterations: number; lastSecond: number; seconds: number }
   /** The same for `--max-rate`. */
@@ -37,18 +39,14 @@ export interface SavedLimits {
 
 /** Counts the seconds in which a limit of the generator held the load back, so that the target is not blamed for it. */
 export class ReachedLimits {
-  readonly #mayBeTooLow: boolean
   #waitingSeconds: number
   #droppingSeconds: number
+  #dropped: number
   #nodeLimit: SavedLimits['nodeLimit']
   #rateLimit: SavedLimits['rateLimit']
 
-  /**
-   * @param mayBeTooLow true if the user has set the limit of iterations, or if the task is a script, whose pauses are
-   * unknown. Otherwise the limit is high enough, and reaching it means that the target is slow.
-   */
-  constructor(mayBeTooLow: boolean, saved: SavedLimits = {}) {
-    this.#mayBeTooLow = mayBeTooLow
+  constructor(saved: SavedLimits = {}) {
+    this.#dropped = saved.dropped ?? 0
     this.#waitingSeconds = saved.crowdedSeconds ?? 0
     this.#droppingSeconds = saved.droppingSeconds ?? 0
     this.#nodeLimit = saved.nodeLimit
@@ -70,7 +68,9 @@ export class ReachedLimits {
     if (queued > 0 && Math.max(inFlight, connections) >= CONNECTIONS_IN_USE * load.maxConnections)
       this.#waitingSeconds++
     // If less than half of the limit is in use, the drops have another cause, such as a data file with no rows left.
-    if (this.#mayBeTooLow && dropped > 0 && inFlight + queued >= load.maxInFlight / 2) this.#droppingSeconds++
+    if (dropped === 0 || inFlight + queued < load.maxInFlight / 2) return
+    this.#droppingSeconds++
+    this.#dropped += dropped
   }
 
   /** @param atMs progress of the run. */
@@ -80,10 +80,12 @@ export class ReachedLimits {
     const ofNode =
       this.#nodeLimit !== undefined && isLasting(this.#nodeLimit.seconds) ? this.#nodeLimit.iterations : null
     if (load.model === 'closed') return { connections: null, iterations: null, ofNode, maxRate }
+    const due = Math.max(0, dueBefore(load.profile, atMs) - dueBefore(load.profile, load.warmupMs))
     return {
       maxRate,
       connections: isLasting(this.#waitingSeconds) ? load.maxConnections : null,
-      iterations: isLasting(this.#droppingSeconds) ? load.maxInFlight : null,
+      // A spike can lose much of the load in a few seconds.
+      iterations: isLasting(this.#droppingSeconds) || this.#dropped > MIN_SHARE * due ? load.maxInFlight : null,
       ofNode,
     }
   }
@@ -92,6 +94,7 @@ export class ReachedLimits {
     return {
       crowdedSeconds: this.#waitingSeconds,
       droppingSeconds: this.#droppingSeconds,
+      dropped: this.#dropped,
       ...(this.#rateLimit === undefined ? {} : { rateLimit: this.#rateLimit }),
       ...(this.#nodeLimit === undefined ? {} : { nodeLimit: this.#nodeLimit }),
     }

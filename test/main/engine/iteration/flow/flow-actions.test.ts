@@ -3,7 +3,7 @@ import { tryOnce } from '../../../../../src/main/engine/try/try-once.ts'
 import { withRunValues } from '../../../../../src/main/task-files/prepare-run.ts'
 import { flowForm, flowInput } from '../../../../../src/renderer/src/editor/steps/flow-form.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
-import { longestThinkMs } from '../../../../../src/shared/task/steps/steps.ts'
+import { longestIterationMs } from '../../../../../src/shared/task/steps/steps.ts'
 import { visitLength } from '../../../../../src/shared/task/workload/visit-length.ts'
 import { runFlow } from '../../../../support/flow-run.ts'
 import { startSite } from '../../../../support/site.ts'
@@ -89,7 +89,7 @@ it('begins anew in each iteration at a rate', async () => {
 
 it('counts pauses in the length of a visit, and leaves them out when it is tried', async () => {
   const spec = requireTaskSpec(taskOf(twice({ pause: '1m-3m' }, { count: 'n' }), await startSite(() => ({ json: 1 }))))
-  expect([visitLength(spec)!.ms, longestThinkMs(spec)]).toEqual([240_000, 360_000])
+  expect([visitLength(spec)!.ms, longestIterationMs(spec)]).toEqual([240_000, 380_000])
   expect(await tryOnce(spec)).toMatchObject({ ok: true, steps: { length: 2 } })
 })
 
