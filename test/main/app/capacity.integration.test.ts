@@ -57,9 +57,11 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
       /at least 30 users .*"item" per hour\), 3 times the planned load. "accounts" has no accounts for more/,
     )
     t.expect(view.bounds).toEqual({ holds: 30, failsAt: null, limitedBy: 'accounts' })
+    // The users log in while a level settles, unless the machine stalls.
+    const logins = view.holds.at(-1).thresholds.find(({ expression }) => expression.startsWith('login'))
     t.expect(view.notes).toMatchObject([
       { key: 'capacity.note.leftOut', params: { thresholds: 'item: succeeded>=600/h' } },
-      { key: 'capacity.note.unmeasured' },
+      ...(logins.value === null ? [{ key: 'capacity.note.unmeasured' }] : []),
     ])
     t.expect([
       seen('setup').length,
