@@ -334,7 +334,8 @@ export function levelsOf(load: LoadPlan, endMs: number): [ms: number, level: num
 const DEFAULT_MAX_CONNECTIONS = 4000
 
 /**
- * Compiles a parsed load. `iterationMs` is the time that the default `maxInFlight` allows for one iteration. Throws AppError `bad-input` for a load that would never end.
+ * Compiles a parsed load. `iterationMs` is the time that the default `maxInFlight` allows for one iteration.
+ * Throws AppError `bad-input` for a load that would never end.
  */
 export function compileLoad(spec: LoadSpec, iterationMs: number = DEFAULT_TIMEOUT_MS): LoadPlan {
   const waitMs = durationInMs(spec.startAfter)
