@@ -123,6 +123,12 @@ it('has the cookies of a cookie manager as variables', async () => {
   expect((await run(group({}, login, send('${x}', read)))).sent).toBe('login home null,null')
 })
 
+it('sends the spaces at the end of a path, as JMeter does', async () => {
+  const paths = ['/a ', '/b?c=d  ', 'http://shop.test/e ', '/f\n  ']
+  const requests = paths.map((path) => http('Get', 'GET /', { 'HTTPSampler.path': path }))
+  expect((await run(group({}, CODE, ...requests))).sent).toBe('a%20 b?c=d%20%20 e%20 f')
+})
+
 it('sends an object as it is now', async () => {
   const start = sampler('List l = new ArrayList(); vars.putObject("list", l); l.add(1);')
   const add = pre('vars.getObject("list").add(2);')

@@ -60,7 +60,10 @@ export function samplerUrl(source: RequestSource): string {
   const place: Place = { ...source.place, isInUrl: true }
   // A full URL, in the path or in a column of data, replaces these.
   for (const one of settings) one.ignore(...OF_ADDRESS)
-  const path = setting(settings, 'HTTPSampler.path').trim()
+  // JMeter sends the spaces at the end of a path.
+  const path = setting(settings, 'HTTPSampler.path')
+    .trimStart()
+    .replace(/[^\S ]\s*$/, '')
   const known = values.fixed(path)
   if (known !== null && /^https?:\/\//i.test(known)) {
     // If the path is a full URL, JMeter ignores the parameters.
