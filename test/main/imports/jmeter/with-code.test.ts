@@ -120,6 +120,11 @@ it('has the cookies of a cookie manager as variables', async () => {
   expect((await run(group({}, manager, send('${x}', read), login, send('${x}', read)))).sent).toBe(
     'null,null login home 7,dark',
   )
+  const first = sampler('vars.put("x", "" + vars.get("COOKIE_id"));')
+  const alone = await run(
+    element('SetupThreadGroup', 'Prepare', {}, first) + group({}, manager, first, login, first, send('${x}')),
+  )
+  expect(alone).toMatchObject({ sent: 'login home 7', isPassed: true })
   expect((await run(group({}, login, send('${x}', read)))).sent).toBe('login home null,null')
 })
 
