@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { createApp } from '../../../src/main/app/app.ts'
 import { serve } from '../../support/answering-server.ts'
 import { closing } from '../../support/closing.ts'
@@ -198,4 +198,40 @@ test('Try once says why a script sampler has failed, and shows no variable as un
   const { steps = [] } = await (await openApi())['task.tryOnce']({ spec })
   expect(steps[0]!.extracted).toEqual({})
   expect(steps.at(-1)!.error?.message).toBe('setSuccessful(false): 200 OK')
+})
+
+const SETS_TOKEN = "pm.environment.set('token', pm.response.json().token)"
+const LOGINS = { code: { after: SETS_TOKEN }, extraction: { extract: { token: '$.token' } } }
+const CREDENTIALS = {
+  auth: { auth: { type: 'bearer', token: '{{step.token}}' } },
+  header: { headers: { authorization: 'Bearer {{step.token}}' } },
+}
+
+describe.for(Object.entries(CREDENTIALS))('%s for all steps', ([, credentials]) => {
+  async function sent(steps: Record<string, object>): Promise<string[]> {
+    const { url, seen } = await serve()
+    const list = Object.entries(steps).map(([name, step]) => ({ name, request: { url: url + name }, ...step }))
+    const result = await (await openApi())['task.tryOnce']({ spec: { ...COMMON, ...credentials, steps: list } })
+    expect(result).toMatchObject({ ok: true })
+    return seen.map(({ path, headers }) => `${path} ${headers.authorization ?? '-'}`)
+  }
+
+  test.for([
+    ['code', {}],
+    ['code', { before: 'console.log(1)' }],
+    ['extraction', { before: 'console.log(1)' }],
+  ] as const)('is left out in the setup and teardown if users get its value by %s: %j', async ([by, code]) => {
+    const [setup, teardown] = ['setup', 'teardown'].map((once) => ({ once, ...code }))
+    const requests = await sent({ setup, login: { once: 'user', ...LOGINS[by] }, list: {}, teardown })
+    expect(requests).toEqual(['/setup -', '/login -', '/list Bearer a', '/teardown -'])
+  })
+
+  test('is sent in the teardown if the setup or the teardown has set its value', async () => {
+    const teardown = { once: 'teardown' }
+    const bySetup = await sent({ setup: { once: 'setup', after: SETS_TOKEN }, list: {}, teardown })
+    expect(bySetup).toEqual(['/setup -', '/list Bearer a', '/teardown Bearer a'])
+    const login = { once: 'user', after: SETS_TOKEN }
+    const own = await sent({ login, list: {}, again: { ...teardown, after: SETS_TOKEN }, teardown })
+    expect(own).toEqual(['/login -', '/list Bearer a', '/again -', '/teardown Bearer a'])
+  })
 })

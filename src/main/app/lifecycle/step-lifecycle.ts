@@ -7,6 +7,7 @@ import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
 import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { hasSteps, setupValues } from '../../../shared/task/steps/steps.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { awaitingOfAuth } from '../../../shared/task/users/awaited-values.ts'
 import { ownMetricsOf } from '../../../shared/task/thresholds/own-metrics.ts'
 import { kindOfMetric, MetricTotals } from '../../../shared/results/counting/totals/metric-totals.ts'
 import type { MetricTally } from '../../../shared/results/sample.ts'
@@ -212,7 +213,9 @@ export class StepLifecycle {
     const { spec, scenario } = part
     const steps = spec.steps.flatMap(({ once, ...step }) => (once === stage ? [step] : []))
     if (steps.length === 0) return { results: [] }
-    const { stepOrder: _, flow: __, ...task } = spec
+    const { stepOrder: _, flow: __, auth, ...task } = spec
+    // Only the whole task shows that `auth` waits for a value of users, which never comes here.
+    const sendsAuth = awaitingOfAuth(spec).sendings.some((one, i) => one !== 'never' && spec.steps[i]!.once === stage)
     const types = Object.fromEntries(typeNamesUsed(spec).map((name) => [name, null]))
     const known = { setupValues: stage === 'setup' ? types : setupValues(spec) }
     const {
@@ -221,7 +224,7 @@ export class StepLifecycle {
       shared,
       ...result
     } = await this.#send(
-      { ...task, steps: withSharedValues(steps, part.shared.entries), ...known },
+      { ...task, ...(auth && sendsAuth && { auth }), steps: withSharedValues(steps, part.shared.entries), ...known },
       part,
       stage,
       readSummary,

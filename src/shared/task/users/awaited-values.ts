@@ -4,10 +4,10 @@ import { variablesOf } from '../expressions/template-text.ts'
 import { writtenHeaderName } from '../request/header-name.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { valuesOfAuth } from '../values/used-values.ts'
-import { namesSetBy } from '../code/code-mentions.ts'
+import { namesSetBy, settableBy } from '../code/code-mentions.ts'
 import { codeValues } from '../steps/code-values.ts'
 import { extractedByStepsBefore, extractedIn, type Order } from '../values/extracted-before.ts'
-import { lastingValues } from '../steps/steps.ts'
+import { isLifecycleStep, lastingValues } from '../steps/steps.ts'
 import { keepsUsers } from './user-rows.ts'
 import type { Workload } from '../workload.ts'
 
@@ -75,13 +75,21 @@ function awaitingOf(
           ? [...lasting, ...lastingValues(steps.slice(0, i), ['leave'])]
           : before[i]!.step
       if (needed.every((name) => certain?.includes(name))) return 'always'
-      return lacking(i, kept).every((name) => settable.includes(name)) ? 'sometimes' : 'never'
+      const maySet = (name: string): boolean => settable.includes(name) && isWithinReach(spec, step, name)
+      return lacking(i, kept).every(maySet) ? 'sometimes' : 'never'
     })
   const extracted = extractedIn(repeated).filter((name) => needed.includes(name) && !lasting.includes(name))
   const others = ofCode.filter((name) => !extracted.includes(name))
   const isSent = sendingsWith([], others).some((one, i) => steps[i]!.once === undefined && one !== 'never')
   const kept = isSent || !keepsUsers(spec.load) ? [] : extracted
   return { sendings: sendingsWith(kept, ofCode), kept, ofCode: steps.map((_, i) => lacking(i, kept)) }
+}
+
+/** Whether a value of code can reach this step. What users set reaches neither the setup nor the teardown. */
+function isWithinReach({ steps = [], code }: Sender, step: StepSpec, name: string): boolean {
+  if (!isLifecycleStep(step)) return true
+  const setters = steps.filter(({ once }) => once === 'setup' || once === step.once)
+  return settableBy({ steps: setters, code, onlyReached: true })(name)
 }
 
 /** A refresh does not send the token that it is about to replace. */
