@@ -15,8 +15,24 @@ function pageWords(page: string): string {
 }
 
 const MAX_TAGS = 10
-/** That of a field or meta tag. It is often a token, and an extraction needs only the name. */
-const TAG_VALUE = /\b(value|content)\s*=\s*(?:"[^"]*"?|'[^']*'?|[^\s>]+)/gi
+/** A word of a tag, with its value if it is an attribute that has one. The value may be cut. */
+const ATTRIBUTE = /([^\s=]+)(?:\s*=\s*(?:"([^"]*)"?|'([^']*)'?|(\S*)))?/g
+/** The attributes that say what a tag is. Any other can hold a token or personal data. */
+const NAMING = /^(?:name|id|class|type|property|rel|for|role)$/i
+/** What differs by user even in a name: some forms have a token as the name of a field. */
+const GENERATED = /@|\d{4}|\d[a-z]+\d|[a-z\d]{32}/i
+
+/** A tag without the values that an extraction does not need to find it. */
+function maskedTag(tag: string): string {
+  const [element, ...attributes] = tag.slice(1, -1).matchAll(ATTRIBUTE)
+  const shown = attributes.flatMap(([, name = '', ...values]) => {
+    const value = values.find((one) => one !== undefined)
+    if (value === undefined || GENERATED.test(name)) return []
+    const kept = NAMING.test(name) ? value.replace(/\S+/g, (word) => (GENERATED.test(word) ? MASK : word)) : MASK
+    return `${name}="${kept}"`
+  })
+  return `<${[element![1], ...shown].join(' ')}>`
+}
 
 /** The words of a page. If an extraction has found nothing in it, the tags that are most like that come first. */
 function pageText(page: string, failure: Text): string {
@@ -30,7 +46,7 @@ function pageText(page: string, failure: Text): string {
     (tag) => names.filter((name) => tag.toLowerCase().includes(name)).length,
   )
   const nearest = byLikeness.get(Math.max(1, ...byLikeness.keys())) ?? []
-  const shown = nearest.slice(0, MAX_TAGS).map((tag) => tag.replace(TAG_VALUE, `$1="${MASK}"`))
+  const shown = nearest.slice(0, MAX_TAGS).map(maskedTag)
   return [...shown, pageWords(page)].join(' ').replace(/\s+/g, ' ').trim()
 }
 
