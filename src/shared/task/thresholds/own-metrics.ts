@@ -1,5 +1,6 @@
 import { usedByCode } from '../code/code-mentions.ts'
 import { ANY } from '../code/code-uses.ts'
+import { parseExtraction } from '../expressions/extraction.ts'
 import { OWN_METRIC_TYPES, type OwnMetric, type OwnMetricType } from '../metric-types.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
 import { K6_METRICS } from './k6-metrics.ts'
@@ -34,6 +35,22 @@ export function metricUsesOf(task: WithMetrics): OwnMetric[] {
     Object.entries(metrics).map(([name, type]) => ({ name, type })),
   )
   return [...ofSteps, ...metricsOfCode(task)]
+}
+
+/**
+ * The counters that are 0 until they count, so that a threshold can allow none: those that code names literally, and those
+ * whose extraction may find nothing. Any other has a value for each response, so without one it was not measured.
+ */
+export function countersFromZero(task: WithMetrics): string[] {
+  const ofSteps = stepsInTask(task).flatMap(({ metrics = {}, extract = {} }) =>
+    Object.keys(metrics).filter((name) => metrics[name] === 'counter' && mayFindNothing(extract[name] ?? '')),
+  )
+  return [...ofSteps, ...metricsOfCode(task).flatMap(({ name, type }) => (type === 'counter' ? name : []))]
+}
+
+function mayFindNothing(expression: string): boolean {
+  const parsed = parseExtraction(expression)
+  return parsed.ok && (parsed.extraction.otherwise ?? parsed.extraction.keeps) !== undefined
 }
 
 function metricsOfCode(task: WithMetrics): OwnMetric[] {

@@ -29,21 +29,19 @@ const counters = (from: number, to: number): Value[] =>
 const warningOf = (totals: MetricTotals) =>
   incompleteMetrics({ metrics: totals.all().map((one) => metricResult(one, 1)) })?.key
 
-test('a counter of a step is 0 until it counts', () => {
+test.each([
+  ['$.refusals or "0"', { value: 0, ok: true }],
+  ['$.refusals or keep', { value: 0, ok: true }],
+  ['$.refusals', { value: null, ok: false }],
+])('a counter of %s that has never counted gives %o', (refusals, result) => {
   const spec = requireTaskSpec({
     load: { users: 1, iterations: 4 },
-    steps: [
-      {
-        request: { url: 'http://127.0.0.1/' },
-        extract: { refusals: '$.refusals or "0"' },
-        metrics: { refusals: 'counter' },
-      },
-    ],
+    steps: [{ request: { url: 'http://127.0.0.1/' }, extract: { refusals }, metrics: { refusals: 'counter' } }],
     thresholds: ['refusals: count < 1'],
   })
   const aggregate = new RunAggregate(spec, taskLoad(spec).load)
   aggregate.end(1000)
-  expect(aggregate.figures.thresholds()).toMatchObject([{ value: 0, ok: true }])
+  expect(aggregate.figures.thresholds()).toMatchObject([result])
 })
 
 test('a counter that code names is 0 until it counts, unlike a computed name or another type', () => {

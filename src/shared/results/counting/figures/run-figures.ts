@@ -4,7 +4,7 @@ import { sum } from '../../../sum.ts'
 import type { LoadPlan } from '../../../task/load/load.ts'
 import type { RateBasis } from '../../../task/load/run-rates.ts'
 import type { GoodRequests, Threshold, ThresholdFigures } from '../../../task/thresholds/threshold.ts'
-import { ownMetricsOf } from '../../../task/thresholds/own-metrics.ts'
+import { countersFromZero } from '../../../task/thresholds/own-metrics.ts'
 import { failureRate } from '../../failed-requests.ts'
 import { mergeHealth, type HealthRange } from '../../health-ranges.ts'
 import type { Histogram } from '../../histogram.ts'
@@ -117,9 +117,8 @@ export class RunFigures {
     this.#windows = new ThresholdWindows(spec.thresholds, run, windows)
     this.#spec = spec
     this.#run = run
-    // A counter is 0 until it counts, so that a threshold can allow none.
-    for (const metric of spec.workloads.flatMap((one) => ownMetricsOf(one.spec)))
-      if (metric.type === 'counter') this.#zeros.record(kindOfMetric(metric), 0, 0)
+    for (const name of spec.workloads.flatMap((one) => countersFromZero(one.spec)))
+      this.#zeros.record(kindOfMetric({ name, type: 'counter' }), 0, 0)
     this.#shown = new ShownRates(spec, () => run.sums.total)
     this.#watch = new ThresholdWatch(spec.thresholds, {
       isScript: this.isScript,

@@ -81,7 +81,7 @@ describe('a step', () => {
     expect(aggregate.figures.metrics().find(({ name }) => name === 'sum')).toMatchObject({
       count: 200 * aggregate.figures.steps()[1].requests,
     })
-    expect(aggregate.figures.thresholds()).toMatchObject([{ value: 0, ok: true }])
+    expect(aggregate.figures.thresholds()).toMatchObject([{ value: null }])
   })
 })
 
