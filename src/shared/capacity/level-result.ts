@@ -16,6 +16,7 @@ import { decideEnding, isSuccess, judgedBy } from '../results/verdict/decide-end
 import { rpsOf } from '../task/load/script-load.ts'
 import { ratePeriod } from '../task/workload/visit-length.ts'
 import type { RunPeriodView } from '../results/run.ts'
+import { succeededOf } from '../results/rare-counts.ts'
 import { failureRate } from '../results/failed-requests.ts'
 import { taskAndScenarios } from '../task/parts.ts'
 import { answersIn } from './falling-behind.ts'
@@ -103,10 +104,9 @@ export function figuresOf(
   const { rate, responseTime, ledger, run, stream, goodput } = summary
   const own = summary.steps.filter(({ name }) => name === counted)
   const steps = own.length > 0 ? own : stepsOf(summary).filter(({ name }) => name === counted)
-  const givenUp = (summary.requests.queues ?? []).reduce((sum, queue) => sum + queue.givenUp, 0)
   const successes =
     counted === undefined
-      ? Math.max(0, ledger.completed - ledger.failed - givenUp)
+      ? succeededOf(ledger.completed, ledger.failed, summary.requests)
       : steps.reduce((sum, { requests, failed, retried = 0 }) => sum + requests - failed - retried, 0)
   return {
     sentence: sentenceOf(summary),

@@ -1,3 +1,4 @@
+import { sum } from '../sum.ts'
 import { mergeLimits, type LimitCounts } from './limit-counts.ts'
 import { mergeQueues, type QueueCounts } from './queue-counts.ts'
 import { mergeRedirects, type Redirect } from './redirects.ts'
@@ -90,11 +91,23 @@ export const RARE_COUNT_NAMES = [
 export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts {
   const sums: RareCounts = {}
   for (const name of RARE_COUNT_NAMES) {
-    const sum = (one[name] ?? 0) + (other[name] ?? 0)
-    if (sum > 0) sums[name] = sum
+    const both = (one[name] ?? 0) + (other[name] ?? 0)
+    if (both > 0) sums[name] = both
   }
   if (one.redirects ?? other.redirects) sums.redirects = mergeRedirects(one.redirects ?? [], other.redirects ?? [])
   if (one.queues ?? other.queues) sums.queues = mergeQueues(one.queues, other.queues)
   if (one.rateLimits ?? other.rateLimits) sums.rateLimits = mergeLimits(one.rateLimits, other.rateLimits)
   return sums
+}
+
+/**
+ * The iterations that have done their work: they have neither failed, nor sent nothing, nor given up at a queue. The last two
+ * are mostly the same iterations, so the larger count stands for both.
+ */
+export function succeededOf(
+  completed: number,
+  failed: number,
+  { emptyIterations = 0, queues = [] }: RareCounts,
+): number {
+  return Math.max(0, completed - failed - Math.max(emptyIterations, sum(queues.map(({ givenUp }) => givenUp))))
 }

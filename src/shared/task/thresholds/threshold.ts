@@ -157,7 +157,7 @@ export interface StepFigures {
   requestErrorRate?: number | null
   /** Sent requests, including redirects; for a step those that have ended. */
   requests: number
-  /** Iterations, or executions of the step or transaction, that have ended without a failure. */
+  /** Executions of the step or transaction that have ended without a failure. For iterations, see `succeededOf`. */
   succeeded: number
   good: GoodRequests
   /** Set for a transaction whose response time runs from its start to its end. */

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { Histogram } from '../../../../src/shared/results/histogram.ts'
+import { noQueueCounts } from '../../../../src/shared/results/queue-counts.ts'
 import type { Tally } from '../../../../src/shared/results/sample.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
@@ -143,4 +144,14 @@ test.each([
   const { ending } = summaryOf(spec(LOAD, thresholds), { failed: 40, emptyIterations: 900, errors })
   expect(ending.warnings.map(({ text }) => text)).toEqual(texts)
   expect(ending.remarks).toMatchObject([{ text: expect.stringMatching(/^900 of 1,000 .* Of the others, 40% failed/) }])
+})
+
+test.each([
+  [{}, 960],
+  [{ emptyIterations: 900 }, 60],
+  [{ queues: [{ ...noQueueCounts('tickets'), givenUp: 900 }] }, 60],
+  [{ queues: [{ ...noQueueCounts('tickets'), givenUp: 900 }], emptyIterations: 900 }, 60],
+])('with %j, a threshold sees %i iterations that have succeeded', (counts, value) => {
+  const { thresholds } = summaryOf(spec(LOAD, ['succeeded>=100']), { failed: 40, ...counts })
+  expect(thresholds).toMatchObject([{ value, ok: value >= 100 }])
 })

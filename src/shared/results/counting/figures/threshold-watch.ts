@@ -1,4 +1,5 @@
 import { sum } from '../../../sum.ts'
+import { succeededOf } from '../../rare-counts.ts'
 import { countsOfChecks } from '../totals/check-share.ts'
 import { roundedFigure, statMs } from '../totals/time-figures.ts'
 import type { RunEvent, ThresholdResult } from '../../summary.ts'
@@ -185,7 +186,7 @@ export function figuresOf(
     hasUnsentSteps: steps.some(({ unsent }) => unsent > 0),
     rateOfTarget: rates.ofTarget,
     count: countReader(total, inProgress),
-    succeeded: completed - failed,
+    succeeded: succeededOf(completed, failed, rare),
     requests: counts.requests,
     good: rates.good ?? goodOfWorkload(total, parts, isScript),
     ...streamFigures(stream),

@@ -66,7 +66,7 @@ export function withoutDelay(
   parts: readonly MeasuredPart[] = [],
   maxRequests = 1,
 ): ThresholdFigures {
-  const { counts, checks, times, steps } = total
+  const { counts, carriedOver, checks, times, steps } = total
   // No response is assumed to be faster than the fastest measured one, unless the generators were saturated most of the
   // time.
   const fastestMs = 2 * delay.saturated > counts.planned ? 0 : (statMs(times.service, 'min') ?? 0)
@@ -93,7 +93,7 @@ export function withoutDelay(
     firstByteMs: (stat) => lowestMs(times.firstByte, stat, delay.delays, 0),
     ...streamWithoutDelay(total.stream, delay.delays),
     lagMs: (stat) => shown.lagMs(stat),
-    errorRate: withFewerFailures(shown.errorRate, iterations - shown.succeeded, delay.failures + slow),
+    errorRate: withFewerFailures(shown.errorRate, counts.failed + carriedOver.failed, delay.failures + slow),
     rateOfTarget: rateOfTarget === null || heldBack === 0 ? rateOfTarget : rateOfTarget + heldBack / counts.planned,
     count: (name) => corrected[name] ?? shown.count(name),
     succeeded: withHeldBack(Math.min(iterations, shown.succeeded + delay.failures + slow)),
