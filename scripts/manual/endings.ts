@@ -1,6 +1,6 @@
 import { EXIT, EXIT_OF_CAUSE } from '../../src/main/cli/output/exit-codes.ts'
 import { runText } from '../../src/shared/locales/run.ts'
-import { CAUSES, type Cause } from '../../src/shared/results/ending.ts'
+import { CAUSES, OUTCOMES, type Cause } from '../../src/shared/results/ending.ts'
 import { code, table } from './markdown.ts'
 
 const EXIT_MEANINGS: Record<keyof typeof EXIT, string> = {
@@ -66,7 +66,7 @@ export function endingsPage(): string[] {
   return [
     '# Endings and exit codes',
     'The ending is stored with the run, so the terminal, reports, JUnit and the history agree with the exit code. ' +
-      'In JSON it is `ending`, with `outcome`, `cause` and `warnings`.',
+      `In JSON it is \`ending\`, with \`cause\`, \`warnings\` and an \`outcome\`: ${OUTCOMES.map(code).join(', ')}.`,
     '## Exit codes',
     table(
       ['code', 'meaning'],

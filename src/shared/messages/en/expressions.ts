@@ -112,7 +112,7 @@ export const expressions = {
   'threshold.windowInvalid': '{value} is not a valid length of a window.',
   'threshold.windowLengths': 'Write whole seconds up to 2 minutes, or whole minutes: in every 30s, in every 5m.',
   'threshold.example':
-    'For example, write: p99<200ms, errors<1%, rate>=95%, checks>99% or requests>1000; for a step, login: p95<300ms.',
+    'Compare with <, <=, > or >=, for example: p99<200ms, errors<1%, rate>=95%, checks>99% or requests>1000; for a step, login: p95<300ms.',
   'threshold.invalid': '{threshold} is not a valid threshold.',
   'threshold.metricUnknown': '{metric} is not a known metric.',
   'threshold.timeExample': 'Write {metric}{operator}{example}; units are us, ms, s and m.',

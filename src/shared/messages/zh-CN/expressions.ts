@@ -107,7 +107,7 @@ export const expressions: Record<keyof typeof english, string> = {
   'threshold.windowInvalid': '{value}不是有效的时间窗口长度。',
   'threshold.windowLengths': '请使用不超过 2 分钟的整数秒，或整数分钟：in every 30s、in every 5m。',
   'threshold.example':
-    '例如：p99<200ms、errors<1%、rate>=95%、checks>99% 或 requests>1000；针对某个步骤：login: p95<300ms。',
+    '请用 <、<=、> 或 >= 比较，例如：p99<200ms、errors<1%、rate>=95%、checks>99% 或 requests>1000；针对某个步骤：login: p95<300ms。',
   'threshold.invalid': '{threshold}不是通过标准。',
   'threshold.metricUnknown': '{metric}不是运行的指标。',
   'threshold.timeExample': '请写{metric}{operator}{example}；单位为 us、ms、s 和 m。',
