@@ -5,6 +5,7 @@ import { record, text, type Foreign } from '../common/foreign.ts'
 import { flaggedValues } from '../common/given-values.ts'
 import { noteOtherProtocol } from '../common/other-protocols.ts'
 import { gapOfMethod, refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
+import { noteNoUrl } from '../postman/request-notes.ts'
 import { parsePostman, type FoundInCollection } from '../postman/postman.ts'
 import type { PlainValue } from '../postman/request.ts'
 import { chosenEnvironment, declaredVariables, variablesIn, type Variables } from './environments.ts'
@@ -106,8 +107,8 @@ function noteLeaf(
 ): void {
   accounted(item.fields)
   const what = [...folders, item].map(({ name }) => name).join(' / ')
-  if (item.kind === 'http') return notes.skip(what, 'no-request')
   if (select?.length) return notes.skip(what, 'not-selected')
+  if (item.kind === 'http') return noteNoUrl(what, scriptsAround({ item, folders: [] }).trim() !== '', notes)
   const { afterResponseScript, protoMethodName } = item.fields
   const hasTests = Boolean(text(afterResponseScript)?.trim()) || tests.some(({ request }) => request === item.id)
   noteOtherProtocol(what, { isWebSocket: item.kind === 'websocket', hasTests, call: text(protoMethodName) }, notes)

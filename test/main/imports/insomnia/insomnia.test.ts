@@ -91,7 +91,7 @@ describe('an Insomnia export of version 4', () => {
       ['last', 'GET', `${SHOP}/last`],
     ])
     expect(result.spec.vars).toEqual({ region: 'eu', region_2: 'us', api_version: 'v2' })
-    expect(skippedOf(result)).toEqual({ chat: 'websocket', rpc: 'not-http', draft: 'no-request' })
+    expect(skippedOf(result)).toEqual({ chat: 'websocket', rpc: 'not-http', draft: 'no-url' })
   })
 
   it('sends parameters, headers and bodies as Insomnia does', async () => {
