@@ -66,6 +66,7 @@ const KINDS: Record<Reason, ReasonKind> = {
   'k6-inner': 'note',
   'k6-script': 'verdict',
   'later-value': 'note',
+  'load-unknown': 'verdict',
   local: 'note',
   'log-line': 'note',
   'log-method': 'warning',
@@ -294,6 +295,9 @@ const ASK_FOR_VALUE: readonly Reason[] = [
 
 /** These say that a made-up server stands for one that the file does not name. */
 const ASK_FOR_SERVER: readonly Reason[] = ['host-value', 'no-host', 'unknown-host', 'variable-host']
+
+/** The parts of a load that a flag can replace. */
+export type LoadPart = 'users' | 'rate' | 'length' | 'ramp'
 
 export const REASON_PREFIX = 'imports.skipped.'
 

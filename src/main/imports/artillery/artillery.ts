@@ -99,6 +99,7 @@ export async function parseArtillery(document: unknown, options: ImportOptions):
   return {
     spec,
     notes,
+    fixed: notes.loadNames,
     requests: known.map(labelIn(known)),
     chosen: known.filter(({ call }) => kept.includes(call)).map(labelIn(known)),
     servers,
@@ -123,7 +124,8 @@ function flowOf(
   const once = before === null ? [] : reader.read(before, 'setup')
   const choices = scenarios.flatMap((scenario) => {
     const given = values.number(scenario.weight)
-    if (given === null) notes.skip(`${scenario.name}: weight`, 'number-unknown', { value: 1 })
+    if (given === null && scenarios.length > 1)
+      notes.unknownLoad(`${scenario.name}: weight`, values.unknown(scenario.weight), 1)
     const weight = Math.floor(given ?? 1)
     if (weight <= 0) {
       notes.skip(scenario.name, 'disabled')

@@ -1,3 +1,4 @@
+import type { LoadPart } from '../../../shared/imports/reasons.ts'
 import type { LoadSpec, StageSpec } from '../../../shared/task/task.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -21,7 +22,11 @@ interface Phase {
 
 export function phasesLoad(config: Foreign, values: ScriptValues, notes: ImportNotes): LoadSpec {
   const written = list(config['phases']).map(record)
-  const phases = written.flatMap((phase, i) => phaseOf(phase, text(phase['name']) ?? `phase ${i + 1}`, values, notes))
+  const isSteady =
+    written.length === 1 && ['rampTo', 'arrivalCount', 'pause'].every((key) => written[0]![key] === undefined)
+  const phases = written.flatMap((phase, i) =>
+    phaseOf(phase, text(phase['name']) ?? `phase ${i + 1}`, isSteady ? 'length' : 'rate', values, notes),
+  )
   const [only, ...others] = phases
   // Without phases, there is one virtual user.
   if (only === undefined) return { connections: 1, requests: 1 }
@@ -37,17 +42,24 @@ export function phasesLoad(config: Foreign, values: ScriptValues, notes: ImportN
   }
 }
 
-function phaseOf(phase: Foreign, name: string, values: ScriptValues, notes: ImportNotes): Phase[] {
+/** @param lengthPart what a flag must replace if the length of the phase is unknown. */
+function phaseOf(
+  phase: Foreign,
+  name: string,
+  lengthPart: LoadPart,
+  values: ScriptValues,
+  notes: ImportNotes,
+): Phase[] {
   const number = (key: string, otherwise: number): number => {
     const found = values.number(phase[key])
     if (found === null && phase[key] !== undefined)
-      notes.skip(`${name}: ${key}`, 'number-unknown', { value: otherwise })
+      notes.unknownLoad(`${name}: ${key}`, values.unknown(phase[key]), otherwise, 'rate')
     return Math.max(0, found ?? otherwise)
   }
   const length = (key: string, otherwise: number): number => {
     const found = secondsOf(values.fixed(text(phase[key]) ?? ''))
     if (found === null && phase[key] !== undefined)
-      notes.skip(`${name}: ${key}`, 'number-unknown', { value: otherwise })
+      notes.unknownLoad(`${name}: ${key}`, values.unknown(phase[key]), `${otherwise}s`, lengthPart)
     return found ?? otherwise
   }
   if (phase['pause'] !== undefined) return [{ seconds: length('pause', 1), from: 0, to: 0 }]
@@ -78,8 +90,13 @@ function limitsOf(
   values: ScriptValues,
   notes: ImportNotes,
 ): Partial<LoadSpec> {
-  const users = [config, ...phases].flatMap((one) => values.number(one['maxVusers']) ?? [])
-  const pool = values.number(member(config['http'], 'pool'))
+  const limit = (key: string, written: unknown): number | null => {
+    const [found, source] = [values.number(written), values.unknown(written)]
+    if (found === null && source.name !== undefined) notes.unknownLoad(key, source, '∞')
+    return found
+  }
+  const users = [config, ...phases].flatMap((one) => limit('maxVusers', one['maxVusers']) ?? [])
+  const pool = limit('http.pool', member(config['http'], 'pool'))
   const isRandom = [config, ...phases].some((one) => one['mode'] === 'poisson')
   const sending = phases.filter(({ pause }) => pause === undefined)
   const differs = (valueOf: (phase: Foreign) => unknown): boolean => new Set(sending.map(valueOf)).size > 1

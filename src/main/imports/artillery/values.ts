@@ -2,7 +2,7 @@ import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { member, record, text, type Foreign } from '../common/foreign.ts'
 import { VariableNames } from '../common/names.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { ImportNotes, UnknownValue } from '../common/notes.ts'
 import { jsonTextOf, pickOf, templateOf, type Part } from '../common/template-parts.ts'
 import { asElement, asJson, EACH } from './captures.ts'
 import type { ScriptData } from './data.ts'
@@ -109,6 +109,24 @@ export class ScriptValues {
   number(value: unknown): number | null {
     const fixed = this.fixed(text(value) ?? '')?.trim() ?? ''
     return fixed === '' || !Number.isFinite(Number(fixed)) ? null : Number(fixed)
+  }
+
+  /** Describes a setting that gives no number. */
+  unknown(value: unknown): UnknownValue {
+    return { written: text(value) ?? JSON.stringify(value), name: this.#missingIn(value) }
+  }
+
+  /** The variable without which a setting is not fixed; undefined if there is none that the user could give. */
+  #missingIn(value: unknown, level = 0): string | undefined {
+    for (const piece of level > MAX_LEVELS ? [] : templatePieces(text(value) ?? '')) {
+      if (typeof piece === 'string') continue
+      const { expression } = piece
+      const name = environmentVariable(expression)?.[1] ?? /^[A-Za-z_][\w-]*$/.exec(expression)?.[0]
+      if (this.#fixedExpression(expression, 1) !== null && !Object.hasOwn(this.#sources.given, name ?? '')) continue
+      const { base, path } = splitName(expression)
+      return this.#missingIn(valueAt(member(this.#variables, base), path), level + 1) ?? name
+    }
+    return undefined
   }
 
   /** Translates a text for a URL. */

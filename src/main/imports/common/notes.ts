@@ -12,7 +12,7 @@ import type { ChainsInput } from '../../../shared/contract/contract.ts'
 import type { Reply } from '../../../shared/contract/try-event.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import type { Skipped } from '../../../shared/imports/marks.ts'
-import { gapOfReason, type Reason } from '../../../shared/imports/reasons.ts'
+import { gapOfReason, hasReason, type LoadPart, type Reason } from '../../../shared/imports/reasons.ts'
 import { defined } from '../../../shared/records.ts'
 import { READING_METHODS, type Gap } from '../../../shared/task/import-record.ts'
 import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -116,6 +116,12 @@ export interface Item {
   scenario?: string | undefined
 }
 
+/** A setting as the file has it, and the variable that it lacks. */
+export interface UnknownValue {
+  written: string
+  name: string | undefined
+}
+
 /** At most this many items are listed for one reason; the rest is only counted. Gaps are all listed. */
 const MAX_NAMED = 25
 /** Each of these items holds requests back, or has a reason of its own. */
@@ -178,6 +184,24 @@ export class ImportNotes {
     this.#named.set(key, named + 1)
     if (named < MAX_NAMED || ALL_NAMED.includes(key)) this.#skipped.push({ ...texts({ what: shown }), sentence })
     else this.#unnamed.set(key, { n: (this.#unnamed.get(key)?.n ?? 0) + 1, sentence })
+  }
+
+  /**
+   * Reports a value of the load that the import does not know, as a gap.
+   * @param source its name, by which the user can give it. Without one, the file has a text there that cannot be read.
+   * @param value what the task has in its place.
+   */
+  unknownLoad(what: string, source: UnknownValue, value: number | string, part?: LoadPart): void {
+    const { name, written } = source
+    if (name === undefined) return this.skip({ what, gap: 'verdict' }, 'value', { value: shorten(written) })
+    const about = { name, value, ...(part && { part }) }
+    this.skip(what, 'load-unknown', about)
+  }
+
+  /** The names by which the user can give the unknown values of the load. */
+  get loadNames(): string[] {
+    const gaps = this.#skipped.filter(({ sentence }) => hasReason(sentence, 'load-unknown'))
+    return [...new Set(gaps.map(({ sentence }) => String(sentence.params['name'])))]
   }
 
   #addGap(found: Skipped, identity: object | string = JSON.stringify(found.sentence)): void {

@@ -162,6 +162,7 @@ export class GroupReader {
 
   #loadOf(group: PlanElement, reader: FlowReader): GroupLoad {
     const [{ values, notes, limits }, { samplers }] = [this.#context, reader]
+    values.within(reader.values, () => limits.read(samplers.filter(isLimited).flatMap(({ scope }) => scope)))
     const endsAfter = scheduleEnd(samplers, limits, group.properties.flag('ThreadGroup.scheduler'))
     const load = threadGroupLoad(group, reader, values, endsAfter, notes)
     const [name] =
@@ -246,8 +247,12 @@ function outlastsDuration(load: LoadSpec, steps: readonly StepSpec[], flow: read
   return isClosed(load) && endsByTime({ load }) && (sumOfFlow(flow, 'max', () => 1) > 1 || (pauses && flow.length > 1))
 }
 
-function isInLoad({ once, element }: Sampler): boolean {
-  return once !== 'setup' && once !== 'teardown' && !isTcp(element)
+function isLimited({ once }: Sampler): boolean {
+  return once !== 'setup' && once !== 'teardown'
+}
+
+function isInLoad(sampler: Sampler): boolean {
+  return isLimited(sampler) && !isTcp(sampler.element)
 }
 
 /** @param isKept whether a user keeps this cache. With a target rate, there are no virtual users who could. */

@@ -173,7 +173,7 @@ function converted(open: OpenPlan, options: ImportOptions, hasCode: boolean): Fo
     spec,
     notes,
     defaults: values.defaults,
-    fixed: fixedProperties(open, code),
+    fixed: [...new Set([...fixedProperties(open, code), ...notes.loadNames, ...values.givenForLoad])],
     requests: known.map(labelIn(known)),
     chosen: kept.map(labelIn(known)),
   }
@@ -199,9 +199,13 @@ function fixedProperties({ plan, elements, survey, values }: OpenPlan, code: Pla
 }
 
 function planCodeOf(open: OpenPlan, { thinkTime }: ImportOptions): PlanCode {
-  const { text, values, elements, plan } = open
+  const { text, values, elements, plan, survey } = open
   for (const [name, value] of Object.entries(START_VARIABLES)) if (text.includes(name)) values.define(name, value)
   const code = new PlanCode({ ...open, elements: [plan, ...elements], hasTimers: thinkTime !== false })
+  for (const element of elements) {
+    const [read, written] = [survey.names([element], 'propertyReads'), survey.names([element], 'propertyWrites')]
+    for (const name of read.named.intersection(written.named)) values.recomputed.add(name)
+  }
   values.leaveToCode(
     (call, isInThread) => code.isComputed(call, isInThread),
     (name) => code.isRead(name),

@@ -57,7 +57,7 @@ export function codedLifecycle(
   const prepares = (group: PlanElement): boolean => {
     const { named, isOpen } = survey.names(inside(group), 'propertyWrites')
     const waits =
-      values.number(group.properties.text('ThreadGroup.delay')) > 0 ||
+      values.loadNumber(group.properties.text('ThreadGroup.delay')) > 0 ||
       inside(group).some((one) => canPause(one) || /\bsleep\b/.test(one.properties.allText()))
     const read = survey.names(enabled.filter((other) => other !== group).flatMap(inside), 'propertyReads').named
     return (isOpen || named.size > 0) && (isSerial || (!waits && (!sends(group) || !named.isDisjointFrom(read))))

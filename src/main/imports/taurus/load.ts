@@ -1,5 +1,6 @@
 import { accounted } from '../common/accounting.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
+import type { UnknownValue } from '../common/notes.ts'
 import { element, type Settings } from './elements.ts'
 import { millisecondsOf } from './values.ts'
 
@@ -15,9 +16,11 @@ export interface ExecutionLoad {
   /** Requests per second. */
   throughput: number
   steps: number
-  /** The names of the settings whose values cannot be read. */
-  unknown: string[]
+  /** The settings whose values cannot be read, each with the variable or property that it lacks. */
+  unknown: (UnknownValue & { setting: string })[]
 }
+
+const MISSING = /\$\{(?:__P\()?([\w.-]+)\)?\}/
 
 /** @param provisioning where Taurus executes the test. A setting can have a different value for each place. */
 export function executionLoad(
@@ -33,10 +36,11 @@ export function executionLoad(
     )
     return written === undefined ? undefined : resolve(written)
   }
-  const unknown: string[] = []
+  const unknown: ExecutionLoad['unknown'] = []
   const number = (name: string, parse: (written: string) => number = Number): number => {
-    const value = parse(setting(name) || '0')
-    if (Number.isNaN(value)) unknown.push(name)
+    const written = setting(name) || '0'
+    const value = parse(written)
+    if (Number.isNaN(value)) unknown.push({ setting: name, written, name: MISSING.exec(written)?.[1] })
     return Math.max(0, value || 0)
   }
   const seconds = (name: string): number => number(name, (written) => (millisecondsOf(written) ?? NaN) / 1000)

@@ -39,10 +39,13 @@ export function planGroups(
     element('Arguments', 'variables', argumentsOf(settingEntries(settings['variables']))),
   ]
   const main = groups.filter(({ node }) => !/(?:Setup|Post)ThreadGroup$/.test(node.tag))
-  const shares = sharesOf(
-    main.map(({ node }) => usersOf(node)),
-    load.users,
-  )
+  const shares =
+    load.users === undefined
+      ? main.map(({ node }) => writtenUsers(node))
+      : sharesOf(
+          main.map(({ node }) => usersOf(node)),
+          load.users,
+        )
   const allUsers = main.reduce((sum, { node }) => sum + usersOf(node), 0)
   return groups.map(({ node, inside }) => {
     const children = [...(inside?.children ?? []).map(nodeText), ...common]
@@ -118,15 +121,19 @@ function nodesOf(path: string, readFile: ImportOptions['readFile'], notes: Impor
 }
 
 function usersOf(group: XmlNode): number {
+  return Number(writtenUsers(group)) || 1
+}
+
+/** It can be a property or a variable. */
+function writtenUsers(group: XmlNode): string {
   const written = group.children.find(({ attributes }) =>
     /^(?:ThreadGroup\.num_threads|TargetLevel)$/.test(attributes['name'] ?? ''),
   )
-  return Number(text(written?.text) ?? 1) || 1
+  return text(written?.text)?.trim() || '1'
 }
 
 /** Divides the users of the execution among the thread groups in proportion to those of the plan. */
-function sharesOf(users: readonly number[], total: string | undefined): (string | undefined)[] {
-  if (total === undefined) return users.map(String)
+function sharesOf(users: readonly number[], total: string): string[] {
   const sum = users.reduce((all, one) => all + one, 0)
   const number = Number(total)
   return users.map((one) => (Number.isFinite(number) ? String(Math.max(1, Math.round((number * one) / sum))) : total))

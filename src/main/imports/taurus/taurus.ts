@@ -65,7 +65,7 @@ export function parseTaurus(document: unknown, options: ImportOptions): Found {
   noteUnread(config, NO_EFFECT, notes)
   found.notes.add(notes)
   found.notes.taken.push(...notes.taken)
-  return { ...found, spec }
+  return { ...found, spec, fixed: [...new Set([...(found.fixed ?? []), ...notes.loadNames])] }
 }
 
 /** Scenarios that are not executed, the settings of other tools and reports, and monitoring have no effect on the load. */
@@ -113,7 +113,11 @@ function readExecution(
     return free
   }
   const criteria = [...criteriaIn(execution['criteria']), ...criteriaIn(settings['criteria'])]
-  for (const setting of load.unknown) notes.skip(`${name}: ${setting}`, 'number-unknown', { value: 0 })
+  for (const one of load.unknown) {
+    // The rate limit of `throughput` has the times of the execution, and no flag replaces it.
+    const part = one.setting === 'hold-for' && load.throughput === 0 ? 'length' : undefined
+    notes.unknownLoad(name === '' ? one.setting : `${name}: ${one.setting}`, one, 0, part)
+  }
   // Other executors send the same requests, but a browser sends more.
   if (script === undefined && execution['executor'] === 'selenium') notes.skip(`${name}: selenium`, 'unsupported')
   const before = names.length
@@ -196,8 +200,8 @@ function resolved(written: string, config: Foreign, { environments }: ImportOpti
   const given = givenValues(environments)
   const env = member(config['settings'], 'env')
   return withProperties(written, propertiesOf(config), String)
-    .replace(/\$\{(\w+)\}/g, (whole, name: string) => writtenOf(member(given, name) ?? member(env, name) ?? whole))
-    .replace(/\$\{__P\(([^,()]+),([^()]*)\)\}/g, (_, name: string, usual: string) =>
-      writtenOf(member(given, name) ?? usual),
+    .replace(/\$\{([\w.-]+)\}/g, (whole, name: string) => writtenOf(member(given, name) ?? member(env, name) ?? whole))
+    .replace(/\$\{__P\(([^,()]+)(?:,([^()]*))?\)\}/g, (whole, name: string, usual: string | undefined) =>
+      writtenOf(member(given, name) ?? usual ?? whole),
     )
 }

@@ -165,6 +165,8 @@ export const imports = {
     'This is not sent: its name contains a variable of the machine, which reports would show. If that is no secret, give it with --env {name}=VALUE.',
   'imports.skipped.host-value':
     'This host has no value, so {server} is used. Give it with --env {name}=VALUE, or set the server with --server URL.',
+  'imports.skipped.load-unknown':
+    'The load depends on this value, which is not known before the run. Give it with --env {name}=VALUE. Without that, the task has {value} in its place.',
   'imports.skipped.no-number': 'No value yet, so {value} is used. Give it with --env {name}=VALUE.',
   'imports.skipped.first-bytes':
     'The request ends when the first bytes arrive. It does not wait for the server to close the connection.',

@@ -67,6 +67,11 @@ export const importWording: Wording = {
     en: 'The load uses the default of this property, even if "{setter}" sets it during the run. Set the load under “Load and thresholds”.',
     'zh-CN': '即使 "{setter}" 在运行期间设置了此属性，负载仍使用它的默认值。请在“负载与通过标准”中设置负载。',
   },
+  'imports.skipped.load-unknown': {
+    en: 'The load depends on this value, which is not known before the run. Enter it as {name} under “Properties…” right after the import. Without that, the task has {value} in its place.',
+    'zh-CN':
+      '负载取决于此值，而它在运行前无法确定。请在导入后随即在“属性…”中以 {name} 为名填写；否则任务中以 {value} 代替。',
+  },
   'imports.skipped.no-number': {
     en: 'No value yet, so {value} is used. Change it in the task, or enter it under “Properties…” right after the import.',
     'zh-CN': '尚无取值，因此使用了 {value}。请在任务中修改，或在导入后随即在“属性…”中填写。',

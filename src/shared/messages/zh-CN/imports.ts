@@ -152,6 +152,8 @@ export const imports: Record<keyof typeof english, string> = {
     '不会发送此项：其名称含有本机的环境变量，报告中会显示该值。如果它不是机密，请用 --env {name}=VALUE 给出。',
   'imports.skipped.host-value':
     '该主机尚无取值；使用了 {server}。请给出取值（--env {name}=VALUE），或指定发送地址（--server URL）。',
+  'imports.skipped.load-unknown':
+    '负载取决于此值，而它在运行前无法确定。请用 --env {name}=VALUE 给出它；否则任务中以 {value} 代替。',
   'imports.skipped.no-number': '尚无取值；使用了 {value}。请给出取值：--env {name}=VALUE。',
   'imports.skipped.first-bytes': '收到首批字节即视为响应完成，而不是等到服务器关闭连接。',
   'imports.skipped.least-rate': '最低速率为 {least}；使用了该速率。',

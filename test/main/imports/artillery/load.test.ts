@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { environmentOf } from '../../../../src/shared/imports/properties.ts'
 import { skippedOf } from '../imported.ts'
 import { importFlow, importScript } from './scripts.ts'
 
@@ -49,11 +50,31 @@ describe('the phases of an Artillery script', () => {
     expect(skippedOf(imported)).toEqual({})
   })
 
-  it('are reported where a number is only known during the run', async () => {
-    const phases = [{ name: 'Peak', duration: 10, arrivalRate: '{{ $processEnvironment.RATE }}' }]
-    const imported = await importFlow(flow, { phases })
-    expect(imported.spec.load).toEqual({ rate: 1, duration: '10s' })
-    expect(skippedOf(imported)).toEqual({ 'Peak: arrivalRate': 'number-unknown' })
+  const script = (phase: object, weight: unknown = 1) => ({
+    config: { phases: [{ name: 'Peak', duration: 10, arrivalRate: 5, ...phase }], variables: { n: '{{ $env.N }}' } },
+    scenarios: [{ name: 'A', weight, flow }, { flow }],
+  })
+
+  it.each<[string, (value: unknown) => ReturnType<typeof script>]>([
+    ['Peak: arrivalRate', (arrivalRate) => script({ arrivalRate })],
+    ['Peak: rampTo', (rampTo) => script({ rampTo })],
+    ['Peak: duration', (duration) => script({ duration })],
+    ['maxVusers', (maxVusers) => script({ maxVusers })],
+    ['A: weight', (weight) => script({}, weight)],
+  ])('have a gap until an unknown number is given: %s', async (what, scriptWith) => {
+    const { load, flow: parts } = (await importScript(scriptWith(7))).spec
+    for (const written of ['{{ $processEnvironment.N }}', '{{ N }}', '{{ n }}']) {
+      const { skipped, spec } = await importScript(scriptWith(written))
+      expect(skipped).toMatchObject([{ what, gap: 'verdict', sentence: { params: { name: 'N' } } }])
+      expect(spec.imported?.fixed).toEqual(['N'])
+      const given = await importScript(scriptWith(written), { environments: [environmentOf([['N', '7']])] })
+      expect([given.skipped, given.spec.load, given.spec.flow]).toEqual([[], load, parts])
+    }
+  })
+
+  it('have a gap for a text that is no number', async () => {
+    const { skipped } = await importScript(script({ arrivalRate: 'many' }))
+    expect(skipped).toMatchObject([{ gap: 'verdict', sentence: { params: { value: 'many' } } }])
   })
 })
 

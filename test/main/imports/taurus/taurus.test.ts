@@ -2,6 +2,7 @@ import { stringify } from 'yaml'
 import { describe, expect, it } from 'vitest'
 import { importText } from '../../../../src/main/imports/import-text.ts'
 import type { Imported } from '../../../../src/shared/contract/contract.ts'
+import { environmentOf } from '../../../../src/shared/imports/properties.ts'
 import { requestsOf, skippedOf, takenOf } from '../imported.ts'
 import { group, http, plan, readerOf } from '../jmeter/plan-text.ts'
 
@@ -20,6 +21,30 @@ function scenario(requests: unknown[], settings: object = {}): Promise<Imported>
 }
 
 describe('the load of a Taurus execution', () => {
+  it.each(['concurrency', 'iterations', 'hold-for', 'ramp-up', 'throughput'])(
+    'has a gap until its %s is given',
+    async (setting) => {
+      const importWith = (value: string, ...environments: string[]): Promise<Imported> => {
+        const execution = { scenario: { requests: [SHOP] }, concurrency: 2, 'hold-for': 60, [setting]: value }
+        return importText({ format: 'auto', text: stringify({ execution }), environments })
+      }
+      expect((await importWith('${N}')).skipped).toMatchObject([
+        { gap: 'verdict', sentence: { params: { name: 'N' } } },
+      ])
+      const { load, rateLimits } = (await importWith('7')).spec
+      for (const written of ['${N}', '${__P(N)}']) {
+        const { skipped, spec } = await importWith(written, environmentOf([['N', '7']]))
+        expect([skipped, spec.load, spec.rateLimits]).toEqual([[], load, rateLimits])
+      }
+    },
+  )
+
+  it('keeps the users that its plan takes from a property', async () => {
+    const files = { 'plan.jmx': plan({}, group({ users: '${__P(users,30)}' }, http('A', 'GET /'))) }
+    const { spec } = await imported({ execution: { scenario: { script: 'plan.jmx' }, 'hold-for': '1m' } }, files)
+    expect(spec.load).toMatchObject({ connections: 30, duration: '1m' })
+  })
+
   const loadOf = async (execution: object): Promise<unknown> =>
     (await imported({ execution: [{ scenario: { requests: [`${SHOP}/`] }, ...execution }] })).spec.load
 

@@ -24,7 +24,10 @@ export function groupStages(group: PlanElement, values: PlanValues, notes: PlanN
 
 function courseOf(group: PlanElement, values: PlanValues): LoadSpec | null {
   const { type, properties } = group
-  const number = (name: string, otherwise = 0): number => Math.max(0, values.number(properties.text(name), otherwise))
+  const part = /Arrivals|OpenModel/.test(type) ? 'rate' : 'users'
+  const number = (name: string, otherwise = 0): number =>
+    Math.max(0, values.loadNumber(properties.text(name), otherwise, part))
+  const level = (): number => Math.max(0, values.changingLoadNumber(properties.text('TargetLevel'), 1, part))
   const unit = properties.text('Unit') === 'M' ? 60 : 1
   switch (type) {
     case 'UltimateThreadGroup':
@@ -32,17 +35,19 @@ function courseOf(group: PlanElement, values: PlanValues): LoadSpec | null {
     case 'SteppingThreadGroup':
       return usersOver(steppingCourse(number))
     case 'ConcurrencyThreadGroup': {
-      const [target, steps] = [number('TargetLevel', 1), Math.round(number('Steps'))]
+      const [target, steps] = [level(), Math.round(number('Steps'))]
       return usersOver(inSteps(target, steps, number('RampUp') * unit, number('Hold') * unit))
     }
     case 'ArrivalsThreadGroup': {
-      const [target, steps] = [number('TargetLevel', 1) / unit, Math.round(number('Steps'))]
+      const [target, steps] = [level() / unit, Math.round(number('Steps'))]
       return ratesOver(inSteps(target, steps, number('RampUp') * unit, number('Hold') * unit))
     }
     case 'OpenModelThreadGroup':
-      return openModel(values.settled(properties.text('OpenModelThreadGroup.schedule')))
+      return openModel(
+        values.settled(properties.text('OpenModelThreadGroup.schedule'), (text) => values.loadNumber(text, 1, part)),
+      )
     case 'FreeFormArrivalsThreadGroup':
-      return { stages: rateStagesOf(properties.rows('Schedule'), values, unit, 1 / unit) }
+      return { stages: rateStagesOf(properties.rows('Schedule'), values, unit, 1 / unit, part) }
   }
   return null
 }
@@ -91,12 +96,21 @@ function openModel(schedule: string): LoadSpec {
  * @param unit the unit of the durations, in seconds.
  * @param factor multiplies the rates.
  */
-export function rateStagesOf(rows: readonly string[][], values: PlanValues, unit = 1, factor = 1): StageSpec[] {
+export function rateStagesOf(
+  rows: readonly string[][],
+  values: PlanValues,
+  unit = 1,
+  factor = 1,
+  part?: 'rate' | 'users',
+): StageSpec[] {
   const stages: StageSpec[] = []
   for (const [first = '', last = '', duration = ''] of rows) {
-    const [from, to] = [first, last].map((one) => rounded(Math.max(0, values.number(one)) * factor)) as [number, number]
+    const [from, to] = [first, last].map((one) => rounded(Math.max(0, values.loadNumber(one, 0, part)) * factor)) as [
+      number,
+      number,
+    ]
     if ((stages.at(-1)?.target ?? 0) !== from) stages.push({ duration: '0s', target: from })
-    stages.push({ duration: `${Math.max(0, values.number(duration)) * unit}s`, target: to })
+    stages.push({ duration: `${Math.max(0, values.loadNumber(duration, 0, part)) * unit}s`, target: to })
   }
   return stages.slice(0, MAX_STAGES)
 }
@@ -116,7 +130,7 @@ function inSteps(target: number, steps: number, ramp: number, hold: number): Poi
 function ultimateCourse(rows: readonly string[][], values: PlanValues): Point[] {
   const courses = rows.map((row): Point[] => {
     const [users = 0, delay = 0, startup = 0, hold = 0, shutdown = 0] = row.map((one) =>
-      Math.max(0, values.number(one)),
+      Math.max(0, values.loadNumber(one, 0, 'users')),
     )
     const end = delay + startup + hold
     // A single user stops at the beginning of the shutdown.

@@ -85,14 +85,14 @@ function writtenControl(node: Controller, values: PlanValues): Control {
       return { does: 'choose', weights: branches.map(() => 1) }
     case 'WeightedSwitchController': {
       const weights = new Map(properties.rows('weights').map(([name = '', weight = '']) => [name.trim(), weight]))
-      return { does: 'choose', weights: branches.map(({ name }) => values.number(weights.get(name) ?? '', 0)) }
+      return { does: 'choose', weights: branches.map(({ name }) => values.loadNumber(weights.get(name) ?? '', 0)) }
     }
     case 'ThroughputController': {
       properties.ignore(`${type}.percentThroughput`)
       const isTotal = setting('style') === '0'
       const amount = isTotal
-        ? values.number(setting('maxThroughput'), 1)
-        : values.number(setting('percentThroughput'), 100)
+        ? values.loadNumber(setting('maxThroughput'), 1)
+        : values.loadNumber(setting('percentThroughput'), 100)
       if (amount <= 0 || (!isTotal && amount >= 100)) return { does: amount <= 0 ? 'nothing' : 'all' }
       return { does: isTotal ? 'total' : 'percent', amount, isShared: !properties.flag(`${type}.perThread`) }
     }
@@ -141,7 +141,7 @@ function loopControl(text: string, values: PlanValues): Control {
   if (range !== null && range.min >= 0 && range.max > 0) return { does: 'repeat', ...range }
   if (values.hasCode ? values.isComputed(text) : values.namesIn(text).some((name) => values.isChanging(name)))
     return { does: 'times', text }
-  const loops = Math.round(values.number(text, 1))
+  const loops = Math.round(values.loadNumber(text, 1))
   return loops > 0 ? { does: 'repeat', min: loops, max: loops } : { does: loops === 0 ? 'nothing' : 'endless' }
 }
 

@@ -1,5 +1,6 @@
 import type { RateLimit, LoadSpec, StageSpec, UserStage } from '../../../../shared/task/task.ts'
 import { compileLoad, isClosed, totalIterations, until, usersUntil } from '../../../../shared/task/load/load.ts'
+import type { LoadPart } from '../../../../shared/imports/reasons.ts'
 import type { PlanNotes } from '../document/plan-notes.ts'
 import { rounded, constantRate } from '../../common/rounding.ts'
 import type { GroupSize } from '../variables/data.ts'
@@ -41,8 +42,8 @@ export function threadGroupLoad(
   notes: PlanNotes,
 ): GroupLoad {
   const { properties } = group
-  const setting = (name: string, otherwise = 0): number =>
-    Math.max(0, values.number(properties.text(`ThreadGroup.${name}`), otherwise))
+  const setting = (name: string, otherwise = 0, part?: LoadPart): number =>
+    Math.max(0, values.loadNumber(properties.text(`ThreadGroup.${name}`), otherwise, part))
   // Without the scheduler, these have no effect.
   properties.ignore('ThreadGroup.duration', 'ThreadGroup.delay')
   const shaped = groupStages(group, values, notes)
@@ -58,12 +59,16 @@ export function threadGroupLoad(
       delay: setting('delay'),
     }
   }
-  const written = values.number(loopsOf(group), 1)
+  const written = values.changingLoadNumber(loopsOf(group), 1, 'length')
   const isEndless = written < 0 || inside.isEndless
-  const scheduled = properties.flag('ThreadGroup.scheduler') ? setting('duration') : 0
+  const rampTime = setting('ramp_time', 0, 'ramp')
+  // A duration also cuts the ramp short, which a longer one from a flag would not undo.
+  const scheduled = properties.flag('ThreadGroup.scheduler')
+    ? setting('duration', 0, rampTime > 1 ? undefined : 'length')
+    : 0
   const timed = inside.seconds ?? Infinity
   const seconds = Math.min(endsAfter, timed) < (scheduled || Infinity) ? Math.min(endsAfter, timed) : scheduled
-  const [planned, rampTime] = [Math.max(1, Math.round(setting('num_threads', 1))), setting('ramp_time')]
+  const planned = Math.max(1, Math.round(setting('num_threads', 1, 'users')))
   const users = seconds > 0 && seconds < rampTime ? Math.ceil((planned * seconds) / rampTime) : planned
   if (users < planned) notes.skip(`${group.name}: ${planned}`, 'late-users', { n: users })
   const delay = properties.flag('ThreadGroup.scheduler') ? setting('delay') : 0
@@ -124,7 +129,7 @@ export function secondsOfUsers(group: PlanElement, written: string, values: Plan
   ]
   if (group.type !== 'ThreadGroup' || Number.isNaN(seconds + loops)) return null
   const all = loops < 0 ? Infinity : seconds * Math.max(1, loops)
-  return values.number(group.properties.text('ThreadGroup.ramp_time')) <= all ? all : null
+  return values.loadNumber(group.properties.text('ThreadGroup.ramp_time'), 0, 'ramp') <= all ? all : null
 }
 
 /** Plans switch a thread group off by giving it no users or no loops, often through a property. */
@@ -137,7 +142,7 @@ export function isIdleGroup({ properties }: PlanElement, values: PlanValues): bo
 /** A setUp or tearDown group with several iterations must become a scenario, which it does in a task with code. */
 export function noteRepeated({ name, properties }: PlanElement, values: PlanValues, notes: PlanNotes): void {
   const loops = properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''
-  if ([properties.text('ThreadGroup.num_threads'), loops].some((one) => values.number(one, 1) !== 1))
+  if ([properties.text('ThreadGroup.num_threads'), loops].some((one) => values.loadNumber(one, 1) !== 1))
     notes.needsCode(name)
   const ofLoad = ['ramp_time', 'scheduler', 'duration', 'delay', 'same_user_on_next_iteration', 'on_sample_error']
   properties.ignore(...ofLoad.map((one) => `ThreadGroup.${one}`))

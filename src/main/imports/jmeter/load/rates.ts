@@ -36,6 +36,12 @@ export class PlanLimits {
     return names.length === 0 ? null : { rateLimit: names.length === 1 ? names[0]! : names }
   }
 
+  /** Reads the timers with the variables of a thread group. Those of the whole plan are read for each, as any may compute a rate. */
+  read(scope: readonly PlanElement[]): void {
+    for (const timer of new Set(scope)) if (RATE_TIMERS.test(timer.type)) this.#limitOf(timer)
+    this.of(scope)
+  }
+
   usedBy(tasks: readonly Pick<TaskSpec, 'steps' | 'flow'>[]): Record<string, RateLimit> {
     const used = tasks.flatMap((task) => usedLimits({ ...task, rateLimits: this.all }))
     return Object.fromEntries(Object.entries(this.all).filter(([name]) => used.includes(name)))
@@ -76,13 +82,13 @@ export class PlanLimits {
       const stages = rateStagesOf(properties.rows('load_profile'), values)
       return stages.some(({ target }) => target > 0) ? { stages } : null
     }
-    const throughput = values.number(properties.text('throughput'))
+    const throughput = values.loadNumber(properties.text('throughput'))
     if (throughput <= 0) return null
     if (type === 'PreciseThroughputTimer') {
-      const seconds = Math.max(1, values.number(properties.text('throughputPeriod'), 3600))
+      const seconds = Math.max(1, values.loadNumber(properties.text('throughputPeriod'), 3600))
       // It plans a whole number of turns for each period of its duration, and has no use for these two settings.
       properties.ignore('exactLimit', 'allowedThroughputSurplus')
-      const planned = values.number(properties.text('duration'))
+      const planned = values.loadNumber(properties.text('duration'))
       const perSecond = planned > 0 ? Math.ceil((throughput / seconds) * planned) / planned : throughput / seconds
       return { rate: this.#rateOf(timer, perSecond), per: 'scenario', mode: 'catch-up' }
     }

@@ -59,7 +59,6 @@ export function withGroupCode(draft: Draft, parts: GroupCode): Draft {
     ...steps.flatMap(({ before, after }) => [before, after]),
     ...blocksIn(flow).map((part) => 'code' in part && part.code),
   ].filter((code) => typeof code === 'string')
-  noteLoad(group, thread)
   return { ...draft, steps, flow, code: thread.spec(group, scripts.join('\n'), parts.isOneLoop) }
 }
 
@@ -70,15 +69,4 @@ function serverOf({ steps }: Draft, { plan: { parts } }: ThreadCode): string {
     .map(({ properties }) => baseOf([properties], parts.values))
   const ofSteps = steps.map(({ request }) => /^https?:\/\/[^/]+/.exec(request.url)?.[0])
   return [...ofSteps, ...ofPlan].find((server) => server != null) ?? 'http://127.0.0.1:8080'
-}
-
-/** The load is planned before any code runs. */
-function noteLoad(group: PlanElement, { plan, elements, changing }: ThreadCode): void {
-  const { survey, notes } = plan.parts
-  for (const element of [group, ...elements.filter(({ type }) => type.endsWith('ThroughputTimer'))]) {
-    const properties = [...survey.names([element], 'propertyReads').named].filter((name) => plan.mayChange(name))
-    const variables = element === group ? [] : [...survey.names([element], 'reads').named]
-    for (const name of [...properties, ...variables.filter((one) => changing.has(one))])
-      notes.skip(`${name} (${element.place})`, 'computed-setting')
-  }
 }

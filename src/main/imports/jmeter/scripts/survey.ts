@@ -28,6 +28,10 @@ const READS = ['Scope.variable', 'VARIABLE', 'ForeachController.inputVal']
 const EARLY_SETTING =
   /name="(?:[^"]*(?:\.domain|\.port|\.protocol|\.method|\.server|ncoding|filename|hroughput|File\.path|variableNames|mumValue|_timeout|Assertion\.duration)|(?:ThreadGroup|CounterConfig)\.[^"]*)">[^<]*|\.path">\$\{[^<}]*\}/g
 
+/** Likewise: the loops of a thread group, its target level, and the rows of a Throughput Shaping Timer. */
+const EARLY_LOAD =
+  /main_controller"[^>]*[^/]>[^]{0,1000}?<\/elementProp>|"TargetLevel">[^<]*|"load_profile">[^]{0,20000}?<\/collectionProp>\s*<\/collectionProp>/g
+
 /** The names in `${name}` and `${__P(name)}`, in the XML of a plan. */
 export const VARIABLE_NAME = /(?<=\$\{)[^${}()]+(?=\})/g
 const PROPERTY_NAME = /(?<=\$\{__(?:P|property)\()[^${}(),]+/g
@@ -42,7 +46,7 @@ export class Survey {
   readonly #uses = new Map<PlanElement, Uses[]>()
 
   constructor(xml: string, values: PlanValues, options: CodeOptions) {
-    this.#earlySettings = (xml.match(EARLY_SETTING) ?? []).join('\n')
+    this.#earlySettings = [EARLY_SETTING, EARLY_LOAD].flatMap((one) => xml.match(one) ?? []).join('\n')
     this.#xml = xml
     this.#values = values
     this.#options = options

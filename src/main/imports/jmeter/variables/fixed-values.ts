@@ -1,3 +1,5 @@
+import { crc32 } from 'node:zlib'
+import type { LoadPart } from '../../../../shared/imports/reasons.ts'
 import { fixedResult } from '../../../java/jmeter-text-functions.ts'
 import type { PlanNotes } from '../document/plan-notes.ts'
 import { expressionPieces, type Piece } from './expressions.ts'
@@ -35,6 +37,10 @@ export const NO_THREAD: ThreadValues = { changing: new Map(), constants: new Map
 export class FixedValues {
   /** The variables that the run will set, always to the same value. */
   readonly foreseen = new Map<string, string>()
+  /** The names by which the user has given values of the load that the plan computes or lacks. */
+  readonly givenForLoad = new Set<string>()
+  /** The properties that a script computes from their own earlier values. */
+  readonly recomputed = new Set<string>()
   /** Only within `beforeRun`: the environment variables that it has taken as unset. */
   #unset: Set<string> | null = null
   /** Name in the plan → text as written. */
@@ -231,9 +237,57 @@ export class FixedValues {
   /** The number that a setting holds; a property without a value counts as 1, as in JMeter. */
   number(text: string, otherwise = 0): number {
     const fixed = this.beforeRun(text.trim()) ?? this.#withGiven(text.trim())
-    if (fixed === null) return this.#one(text)
-    const number = Number(fixed.trim().replace(',', '.'))
-    return fixed.trim() === '' || !Number.isFinite(number) ? otherwise : number
+    return fixed === null ? this.#one(text) : (numberIn(fixed) ?? otherwise)
+  }
+
+  /** Like `number`, for a setting that decides the load. One that is not known is a gap, unless JMeter takes 1 too. */
+  loadNumber(written: string, otherwise = 0, part?: LoadPart): number {
+    const text = written.trim()
+    if (!text.includes('${')) return numberIn(text) ?? otherwise
+    const fixed = this.beforeRun(text)
+    const name = this.#nameForLoad(text, fixed !== null)
+    const given = numberIn(this.context.given.get(name) ?? '')
+    if (given !== null) {
+      this.givenForLoad.add(name)
+      return given
+    }
+    if (fixed !== null) return numberIn(fixed) ?? otherwise
+    if (this.#isUnsetProperty(text)) return this.#one(text)
+    if (this.hasCode) this.notes.unknownLoad(text, { written: text, name }, 1, part)
+    else this.notes.needsCode(text)
+    return 1
+  }
+
+  /** Like `loadNumber`, for a setting that JMeter reads again while the threads run, so that their code can change it. */
+  changingLoadNumber(text: string, otherwise: number, part: LoadPart): number {
+    return this.within({ ...NO_THREAD }, () => this.loadNumber(text, otherwise, part))
+  }
+
+  /**
+   * The name by which the user can give a whole setting. What the plan computes gets a name of its own, because the plan
+   * often computes it from an input of the same name, such as a rate per user from the total rate.
+   */
+  #nameForLoad(text: string, isFixed: boolean): string {
+    const [, variable] = /^\$\{(?!__)([\w.-]+)\}$/.exec(text) ?? []
+    const [, property] = /^\$\{__(?:P|property)\(([\w.-]+)(?:,[^(){}]*)?\)\}$/.exec(text) ?? []
+    const computed = `computed_${variable ?? property ?? crc32(text).toString(36)}`
+    if (isFixed) return computed
+    if (property !== undefined) return this.recomputed.has(property) ? computed : property
+    if (variable === undefined || this.isChanging(variable)) return computed
+    return this.isDefined(variable) || this.isGiven(computed) ? computed : variable
+  }
+
+  /** Whether a text stands for nothing but a `${__P(name)}` that gets no value. */
+  #isUnsetProperty(text: string, level = 0): boolean {
+    const [piece, ...others] = expressionPieces(text.trim())
+    if (typeof piece !== 'object' || others.length > 0 || level > MAX_LEVELS) return false
+    if ('variable' in piece) {
+      const written = this.isChanging(piece.variable) ? '' : (this.defined.get(piece.variable) ?? '')
+      return this.within(NO_THREAD, () => this.#isUnsetProperty(written, level + 1))
+    }
+    if (piece.call !== 'P' || this.#isCallComputed?.(piece.written, this.thread !== NO_THREAD)) return false
+    const written = this.propertyOf(piece)
+    return written === undefined || this.#isUnsetProperty(written, level + 1)
   }
 
   /** A property that the plan changes has the value that the user has given it. */
@@ -245,11 +299,11 @@ export class FixedValues {
   }
 
   /** Resolves a text that must be fixed before the run. Each value that is not known yet counts as 1. */
-  settled(text: string): string {
+  settled(text: string, valueOf = (unknown: string): number => this.#one(unknown)): string {
     return expressionPieces(text)
       .map((piece) => {
         if (typeof piece === 'string') return piece
-        return this.fixedPiece(piece, 1) ?? this.#one('variable' in piece ? `\${${piece.variable}}` : piece.written)
+        return this.fixedPiece(piece, 1) ?? valueOf('variable' in piece ? `\${${piece.variable}}` : piece.written)
       })
       .join('')
   }
@@ -277,6 +331,11 @@ export class FixedValues {
   protected textOfFile([path = '', encoding = '']: readonly string[], level: number): string | null {
     return this.context.textOf(this.fixed(path, level) ?? '', this.fixed(encoding, level) ?? '') || null
   }
+}
+
+function numberIn(text: string): number | null {
+  const number = Number(text.trim().replace(',', '.'))
+  return text.trim() === '' || !Number.isFinite(number) ? null : number
 }
 
 const NOWHERE: FunctionContext = { plan: '', group: '', sampler: '', userNumber: () => 'seq' }
