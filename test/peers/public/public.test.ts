@@ -40,6 +40,13 @@ describe('the files', () => {
     )
   })
 
+  test('a small plan has no schedule of users, and no Backend Listener', () => {
+    const tag = 'kg.apc.jmeter.threads.UltimateThreadGroup'
+    const small = smallPlan(`<${tag} testname="a">rows</${tag}><BackendListener testname="b" enabled="true">`, 2)
+    expect(small).toMatch(/^<ThreadGroup [^>]*testname="a">[^]*num_threads">1<[^]*loops">2</)
+    expect(small).toContain('</ThreadGroup><BackendListener enabled="false" testname="b">')
+  })
+
   test('a small Artillery script has one phase and one scenario', () => {
     const script = { config: { target: 'x', phases: [{}, {}] }, scenarios: [{ name: 'a' }, { name: 'b' }] }
     expect(JSON.parse(smallScript(JSON.stringify(script), 3))).toEqual({

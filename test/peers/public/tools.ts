@@ -74,18 +74,41 @@ function withProperty(xml: string, name: string, value: string | number): string
   return xml.replace(property, `<stringProp name="${name}">${value}</stringProp>`)
 }
 
-/** Gives each thread group one user, who starts at once. Groups for setUp and tearDown make one iteration. */
-export function smallPlan(xml: string, iterations: number): string {
-  return xml.replace(/<(ThreadGroup|SetupThreadGroup|PostThreadGroup)\s[^]*?<\/\1>/g, (group, kind) => {
-    const properties = {
-      'ThreadGroup.num_threads': 1,
-      'ThreadGroup.ramp_time': 0,
-      'LoopController.loops': kind === 'ThreadGroup' ? iterations : 1,
-    }
-    return Object.entries(properties)
-      .reduce((text, [name, value]) => withProperty(text, name, value), group)
-      .replace(/(?<=name="ThreadGroup\.scheduler">)true/, 'false')
+/** Turns the thread groups that have a schedule of users into ordinary ones, with the same action after an error. */
+function withPlainGroups(xml: string): string {
+  const scheduled = /<([\w.]+\.(?:Ultimate|Stepping|Concurrency)ThreadGroup)\s([^>]*)>([^]*?)<\/\1>/g
+  return xml.replace(scheduled, (_, __, attributes: string, inner: string) => {
+    const kept = attributes.match(/\b(?:testname|enabled)="[^"]*"/g) ?? []
+    const onError = /<stringProp name="ThreadGroup\.on_sample_error">[^<]*<\/stringProp>/.exec(inner)?.[0] ?? ''
+    return `<ThreadGroup guiclass="ThreadGroupGui" testclass="ThreadGroup" ${kept.join(' ')}>${onError}
+      <stringProp name="ThreadGroup.num_threads"/>
+      <elementProp name="ThreadGroup.main_controller" elementType="LoopController">
+        <boolProp name="LoopController.continue_forever">false</boolProp><stringProp name="LoopController.loops"/>
+      </elementProp></ThreadGroup>`
   })
+}
+
+/**
+ * Gives each thread group one user, who starts at once. Groups for setUp and tearDown make one iteration. Backend Listeners
+ * are disabled, because their requests only report results.
+ */
+export function smallPlan(xml: string, iterations: number): string {
+  const quiet = xml.replace(/<BackendListener\s[^>]*>/g, (tag) =>
+    tag.replace(/\senabled="\w*"/, '').replace(/\s/, ' enabled="false" '),
+  )
+  return withPlainGroups(quiet).replace(
+    /<(ThreadGroup|SetupThreadGroup|PostThreadGroup)\s[^]*?<\/\1>/g,
+    (group, kind) => {
+      const properties = {
+        'ThreadGroup.num_threads': 1,
+        'ThreadGroup.ramp_time': 0,
+        'LoopController.loops': kind === 'ThreadGroup' ? iterations : 1,
+      }
+      return Object.entries(properties)
+        .reduce((text, [name, value]) => withProperty(text, name, value), group)
+        .replace(/(?<=name="ThreadGroup\.scheduler">)true/, 'false')
+    },
+  )
 }
 
 /** Lets one user arrive each second. Artillery chooses scenarios by chance, so only the first stays. */
