@@ -20,7 +20,9 @@ export interface ExecutionLoad {
   unknown: (UnknownValue & { setting: string })[]
 }
 
-const MISSING = /\$\{(?:__P\()?([\w.-]+)\)?\}/
+export function unknownValue(written: string): UnknownValue {
+  return { written, name: /\$\{(?:__P\()?([\w.-]+)\)?\}/.exec(written)?.[1] }
+}
 
 /** @param provisioning where Taurus executes the test. A setting can have a different value for each place. */
 export function executionLoad(
@@ -40,7 +42,7 @@ export function executionLoad(
   const number = (name: string, parse: (written: string) => number = Number): number => {
     const written = setting(name) || '0'
     const value = parse(written)
-    if (Number.isNaN(value)) unknown.push({ setting: name, written, name: MISSING.exec(written)?.[1] })
+    if (Number.isNaN(value)) unknown.push({ setting: name, ...unknownValue(written) })
     return Math.max(0, value || 0)
   }
   const seconds = (name: string): number => number(name, (written) => (millisecondsOf(written) ?? NaN) / 1000)

@@ -5,19 +5,20 @@ import { text, writtenOf, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes, ImportOptions } from '../common/notes.ts'
 import { readXml, type XmlNode } from '../jmeter/document/xml.ts'
 import { argumentsOf, element, nodeText, type Settings } from './elements.ts'
-import { groupElement, isGiven, type ExecutionLoad } from './load.ts'
+import { groupElement, isGiven, unknownValue, type ExecutionLoad } from './load.ts'
 import { settingEntries, settingList } from './values.ts'
 
 /**
  * Reads the thread groups of the JMeter plan that an execution refers to, and applies the execution's load. Each group
  * gets a copy of the plan's settings, because other executions may use other plans.
  * @param title makes a name unique.
+ * @param resolve inserts variables and properties into a setting of the load.
  */
 export function planGroups(
   path: string,
   settings: Foreign,
   load: ExecutionLoad,
-  title: (written: string) => string,
+  { title, resolve }: Record<'title' | 'resolve', (written: string) => string>,
   { readFile }: ImportOptions,
   notes: ImportNotes,
 ): string[] {
@@ -55,7 +56,7 @@ export function planGroups(
       ? `${nodeText({ ...node, attributes: { ...node.attributes, testname: name } })}<hashTree>${children.join('')}</hashTree>`
       : groupElement(
           name,
-          { ...load, ...rampOf(node, load), users: shares[at] },
+          { ...load, ...rampOf(node, load, resolve, notes), users: shares[at] },
           children,
           usersOf(node) / allUsers,
           keptBy(node),
@@ -73,12 +74,16 @@ function keptBy(group: XmlNode): Settings {
 }
 
 /** Without `ramp-up`, a thread group keeps its own. */
-function rampOf(group: XmlNode, { ramp, hold, iterations }: ExecutionLoad): Partial<ExecutionLoad> {
+function rampOf(
+  group: XmlNode,
+  { ramp, hold, iterations }: ExecutionLoad,
+  resolve: (written: string) => string,
+  notes: ImportNotes,
+): Partial<ExecutionLoad> {
   if (ramp > 0) return {}
-  return {
-    ramp: Number(settingOf(group, 'ThreadGroup.ramp_time')) || 0,
-    iterations: iterations ?? (hold > 0 ? undefined : '1'),
-  }
+  const written = resolve(settingOf(group, 'ThreadGroup.ramp_time'))
+  if (Number.isNaN(Number(written))) notes.unknownLoad(written, unknownValue(written), 0)
+  return { ramp: Number(written) || 0, iterations: iterations ?? (hold > 0 ? undefined : '1') }
 }
 
 /** Applies `enable` and `disable`, which name elements at any depth. `*` and `?` are wildcards. */

@@ -120,13 +120,15 @@ function readExecution(
   }
   // Other executors send the same requests, but a browser sends more.
   if (script === undefined && execution['executor'] === 'selenium') notes.skip(`${name}: selenium`, 'unsupported')
+  const resolve = (written: string): string =>
+    resolved(withProperties(written, settings['properties'], String), config, options)
   const before = names.length
   const files = new FilesBeside(options, notes)
   const groups =
     script === undefined
       ? [groupElement(title(name), load, new ScenarioReader(config, execution, files).elements(settings))]
       : /\.jmx$/i.test(script)
-        ? planGroups(script, settings, load, title, options, notes)
+        ? planGroups(script, settings, load, { title, resolve }, options, notes)
         : noteScript(script, execution, notes)
   if (groups.length === 0) accounted(execution, settings)
   return {

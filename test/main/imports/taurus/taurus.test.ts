@@ -39,10 +39,12 @@ describe('the load of a Taurus execution', () => {
     },
   )
 
-  it('keeps the users that its plan takes from a property', async () => {
-    const files = { 'plan.jmx': plan({}, group({ users: '${__P(users,30)}' }, http('A', 'GET /'))) }
+  it('keeps the users and the ramp that its plan takes from a property', async () => {
+    const files = {
+      'plan.jmx': plan({}, group({ users: '${__P(users,30)}', ramp: '${__P(ramp,6)}' }, http('A', 'GET /'))),
+    }
     const { spec } = await imported({ execution: { scenario: { script: 'plan.jmx' }, 'hold-for': '1m' } }, files)
-    expect(spec.load).toMatchObject({ connections: 30, duration: '1m' })
+    expect(spec.load).toMatchObject({ connections: 30, ramp: '6s' })
   })
 
   const loadOf = async (execution: object): Promise<unknown> =>
