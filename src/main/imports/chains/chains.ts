@@ -59,6 +59,11 @@ export async function parseChains(given: OpenApiDocument, options: ImportOptions
       description = await downloadedAgain(description, access, options)
   }
   const { document, notes, operations, servers } = description
+  if (operations.length === 0) {
+    if (location === undefined) return undefined
+    // Such a server describes only what the caller may do.
+    throw refusal(msg('import.noRequests'), msg(access.account ? 'chains.checkLogin' : 'chains.giveLogin'), 'account')
+  }
   const chosen = chosenOperations(operations, options, notes)
   login ??= untriedLogin(access, description, isTried)
   const ofLogin = operationOf(login, description)
@@ -66,7 +71,7 @@ export async function parseChains(given: OpenApiDocument, options: ImportOptions
   const { calls, resources } = resourcesOf(withoutOthers(rest, description), description)
   const hasChains = resources.some(({ creators, lists }) => creators.length + lists.length > 0)
   // The import of single requests does not see a document that was downloaded here.
-  const hasOwnWay = access.isGiven || Object.keys(access.headers).length > 0 || (isUnknown && operations.length > 0)
+  const hasOwnWay = access.isGiven || Object.keys(access.headers).length > 0 || isUnknown
   if (!hasChains && !isTried && !hasOwnWay) return undefined
 
   const { parts, auth, headers } = stepPartsOf(calls, description, access, login, isTried)

@@ -499,6 +499,17 @@ describe('a trial', () => {
     expect(spec.request.url).toBe('https://api.test/a')
   })
 
+  test.each([
+    [{ account: ACCOUNT }, 'https://api.test/openapi.json', /has no requests.*--login/],
+    [{}, 'https://api.test/openapi.json', /has no requests.*--user/],
+    [{ account: ACCOUNT }, undefined, /no request(?!.*--)/],
+  ])('says that a description is empty, and that a server may want a login (%#)', async (chains, location, reason) => {
+    const text = JSON.stringify({ openapi: '3.0.3', servers: [{ url: 'https://api.test' }], paths: {} })
+    const line = { send: async () => ({ status: 200, headers: [], body: text }), beginTrial: () => {} }
+    const error = await importText({ format: 'auto', text, chains }, undefined, { location, line }).catch((one) => one)
+    expect(`${error.message} ${error.hint ?? ''}`).toMatch(reason)
+  })
+
   test('ends if the server refuses connections', async () => {
     const send = async () => ({ error: 'no way in', kind: 'refused' as const })
     const text = JSON.stringify({ openapi: '3.0.3', servers: [{ url: 'http://api.test' }], paths: things() })
