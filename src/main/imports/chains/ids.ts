@@ -34,9 +34,13 @@ export interface Items {
   path: Path | undefined
   /** Within an item, in the order of the variables of a supply. */
   fields: Path[]
+  /** The part of an item that has its names, if the item itself has none. */
+  part?: string
 }
 
 const ENVELOPE = /^(?:data|results?|items?|records?|values?|content|rows|list|entries|keys|payload|response|embedded)$/
+/** After the noun, or alone, such a name is that of the part that describes the record itself: `namespaceInfo`, `metadata`. */
+const OWN_PART = /^(?:info|details?|meta(?:data)?)?$/
 /** Fields that people see in addresses, for a parameter that does not name its field. */
 const NAME_FIELDS = ['login', 'username', 'slug', 'name', 'key', 'path']
 /** A parameter and its field. */
@@ -174,9 +178,21 @@ export function listedIds({ json }: Answer, resource: Resource, { linked = [] }:
   const hasId = isScalar(record(item)['id']) && !isIdName(resource.names.at(-1)!)
   const leading = leadingFields(item, resource)
   const fields = fieldsFor(item, resource.names.at(-1)!, resource.noun, isNumber)
-  return leading === undefined
-    ? []
-    : fields.map(({ name }) => ({ path, fields: [...(name !== 'id' && hasId ? [['id']] : []), ...leading, [name]] }))
+  if (leading === undefined) return []
+  if (fields.length === 0 && leading.length === 0) return idsInParts(item, path, resource, isNumber)
+  return fields.map(({ name }) => ({ path, fields: [...(name !== 'id' && hasId ? [['id']] : []), ...leading, [name]] }))
+}
+
+/** The ids in the parts of an item that describe the item itself. A parameter may name the part: `{execution.workflow_id}`. */
+function idsInParts(item: unknown, path: Path | undefined, { names, noun }: Resource, isNumber: boolean): Items[] {
+  const [parameter = '', around = ''] = names[0]!.split('.').toReversed()
+  const isOwn = (plain: string): boolean =>
+    plain === plainName(around) || OWN_PART.test(plain.startsWith(noun) ? plain.slice(noun.length) : plain)
+  return Object.entries(record(item))
+    .filter(([part]) => isOwn(plainName(part)))
+    .flatMap(([part, value]) =>
+      fieldsFor(value, parameter, noun, isNumber).map(({ name }) => ({ path, fields: [[part, name]], part })),
+    )
 }
 
 /** A list under another name counts only if it is the only one. */

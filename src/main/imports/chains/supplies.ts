@@ -208,20 +208,23 @@ export class Supplies {
 
   /** A user takes a random item that has no mark of the task. */
   #taking(
-    { path, fields }: Items,
+    { path, fields, part }: Items,
     resource: Resource,
     planned: Planned,
     { json }: Answer,
   ): Omit<Supply, 'resource' | 'needs'> {
     const name = this.#nameOf(resource)
     const isWhole = fields.length > 1
-    const mark = isScalar(path && valueOfPath(json, [...path, 0])) ? `search(@, "${MARK}")` : `@[?search(@, "${MARK}")]`
+    const named = part === undefined ? [] : [part]
+    const search = `search(@, "${MARK}")`
+    const isPlain = isScalar(path && valueOfPath(json, [...path, 0]))
+    const mark = isPlain ? search : `${formatJsonPath({ steps: named }, '@')}[?${search}]`
     const filter = this.#resources.some(({ creators }) => creators.length > 0) ? `[?!${mark}]` : '[*]'
     const item = path === undefined ? '$' : formatJsonPath({ steps: path }) + filter
     const expression = `${formatJsonPath({ steps: isWhole ? [] : fields[0]! }, item)}${path === undefined ? '' : ' random'} or ""`
     const idsIn = (answer: Answer, _: Values, sample: number): unknown[] => {
       const isOwn = (one: unknown): boolean =>
-        [one, ...Object.values(record(one))].some((value) => text(value)?.includes(MARK))
+        [one, ...Object.values(record(valueOfPath(one, named)))].some((value) => text(value)?.includes(MARK))
       const items =
         path === undefined ? [answer.json] : list(valueOfPath(answer.json, path)).filter((one) => !isOwn(one))
       const chosen = items[Math.round(sample * (items.length - 1))]

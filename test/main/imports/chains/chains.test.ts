@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { jsonQuery } from '../../../../src/main/content/json-query.ts'
 import { importText } from '../../../../src/main/imports/import-text.ts'
 import { lineToServer } from '../../../../src/main/task-files/sources/import-source.ts'
 import type { ChainsInput, Imported } from '../../../../src/shared/contract/contract.ts'
@@ -275,6 +276,27 @@ describe('without a trial', () => {
     expect(stepOf(result, 'POST /things').request.body).toContain(
       '"attributes":{"title":"{{draw.unique}}","project":{{json step.new_project_id}}}',
     )
+  })
+
+  test.each([
+    ['thing', 'thingInfo', 'name'],
+    ['name', 'metadata', 'name'],
+    ['execution.thing_id', 'execution', 'thingId'],
+  ])('a list gives {%s} from the part %s of its items, and skips those of the task', async (name, part, field) => {
+    const item = object({ owner: object({ name: TEXT }), [part]: object({ [field]: TEXT }) })
+    const result = await untried({
+      '/things': { get: answers({ type: 'array', items: item }), post: {} },
+      [`/things/{${name}}`]: { get: {} },
+    })
+    const path = stepOf(result, 'GET /things').extract!['thing']!.replace(' random or ""', '')
+    const items = ['stampedeabc', 'shop'].map((id) => ({ owner: { name: 'ada' }, [part]: { [field]: id } }))
+    expect(jsonQuery(path)(items)).toEqual([[1, part, field]])
+  })
+
+  test('a list does not give the id of another record within its items', async () => {
+    const get = answers({ type: 'array', items: object({ owner: THING, thingOwner: THING }) })
+    const result = await untried(things({ '/parts': { get }, '/parts/{id}': { get: {} }, '/things': { get } }))
+    expect(Object.values(transactionsOf(result)).flat().toSorted()).toEqual(['GET /parts', 'GET /things'])
   })
 
   test('a creation without a unique text is disabled, because it may answer with a record that exists', async () => {
