@@ -23,6 +23,36 @@ async function project(files: (url: string) => Record<string, string | object>) 
   }
 }
 
+describe('a number of the load that is not known', () => {
+  const files = (url: string) => {
+    const server = { 'HTTPSampler.domain': '127.0.0.1', 'HTTPSampler.port': new URL(url).port }
+    const phases = [{ duration: 1, arrivalRate: '{{ $env.ARRIVALS }}' }]
+    return {
+      'plan.jmx': plan({}, group({ users: '${__Random(5,9)}' }, http('list', 'GET /list', server))),
+      'shop.json': { config: { target: url, phases }, scenarios: [{ flow: [{ get: { url: '/list' } }] }] },
+    }
+  }
+
+  test('refuses a run until it is given by the name in the message', async () => {
+    const { cli, seen } = await project(files)
+    const refused = await cli('run', 'plan.jmx')
+    expect([refused.code, seen.length]).toEqual([2, 0])
+    const [, name] = /--env (\w+)=VALUE/.exec(refused.stderr)!
+    const given = await cli('run', 'plan.jmx', '--env', `${name}=3`)
+    expect([given.code, seen.length]).toEqual([0, 3])
+    expect(given.stdout + given.stderr).not.toContain(name)
+  })
+
+  test.each([
+    ['plan.jmx', ['--iterations', '2'], ['--users', '2']],
+    ['shop.json', ['--iterations', '2'], ['--rate', '20']],
+  ])('refuses %s unless flags replace that load', async (file, length, size) => {
+    const { cli, seen } = await project(files)
+    expect([(await cli('run', file, ...length)).code, seen.length]).toEqual([2, 0])
+    expect([(await cli('run', file, ...length, ...size)).code, seen.length]).toEqual([0, 2])
+  })
+})
+
 describe('an assertion that is left out', () => {
   const NAME = 'order / Signed'
   const files = (url: string) => {

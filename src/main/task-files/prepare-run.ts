@@ -21,7 +21,7 @@ import { requireWritable } from './fields/charsets.ts'
 import { environmentOf } from './fields/environment.ts'
 import { withProxy } from './fields/connection.ts'
 import { flagWarnings } from './fields/flag-warnings.ts'
-import { requireReachedProperties, withDrops, withoutImportRecord } from './fields/imported-task.ts'
+import { requireReachedProperties, replacedGaps, withDrops, withoutImportRecord } from './fields/imported-task.ts'
 import { chosenScenario } from './fields/scenarios.ts'
 import { readTask, type Reading } from './read-task.ts'
 import { parsePairs, PLAN_NAMES, type RawTask } from './sources/task-source.ts'
@@ -62,7 +62,8 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const environment = environmentOf(preparing.environment ?? null, preparing.flags)
   const { variant, ...reading } = withVariant(preparing)
   const { spec: read, warnings, flags } = await readTask(task, { ...reading, environment })
-  const whole = await withDrops(read, preparing.drop ?? flags?.drop ?? [], warnings)
+  const dropped = [...(preparing.drop ?? flags?.drop ?? []), ...replacedGaps(read, flags)]
+  const whole = await withDrops(read, dropped, warnings)
   requireEnabled(whole, flags?.scenario)
   if (hasStepCode(whole)) warnings.push(...(await import('./code-syntax.ts')).requireValidCode(whole, flags?.scenario))
   const warn = (text: Text): number => warnings.push(changingResult(problem('thresholds', text)))

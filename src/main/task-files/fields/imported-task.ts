@@ -1,6 +1,7 @@
 import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { usedVariables } from '../../../shared/environments/variables.ts'
 import { inputError, problem, type Problem } from '../../../shared/errors.ts'
+import type { LoadPart } from '../../../shared/imports/reasons.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined } from '../../../shared/records.ts'
 import { isOfApiClient, type ImportRecord } from '../../../shared/task/import-record.ts'
@@ -51,6 +52,22 @@ export function requireReachedProperties(
     .map((name) => msg(secrets.includes(name) ? 'start.secretProperty' : 'start.fixedProperty', { name }))
     .map((text) => problem('', text))
   if (first !== undefined) throw inputError([first, ...others])
+}
+
+/** The names of the gaps for unknown numbers of a load that the flags replace. */
+export function replacedGaps({ imported }: TaskSpec, flags: Partial<RunFlags> = {}): string[] {
+  const rate = (flags.rate ?? flags.stage) !== undefined
+  const length = rate || (flags.duration ?? flags.requests ?? flags.iterationsPerUser) !== undefined
+  const isReplaced: Record<LoadPart, boolean> = {
+    rate,
+    length,
+    // An import derives the iterations and the stages from the number of users.
+    users: length && (flags.users ?? flags.connections) !== undefined,
+    ramp: (flags.ramp ?? flags.stage) !== undefined,
+  }
+  return (imported?.leftOut ?? []).flatMap(({ what, why, values }) =>
+    why === 'load-unknown' && isReplaced[values?.['part'] as LoadPart] ? [what] : [],
+  )
 }
 
 /** The task without the gaps that `--drop` names. */

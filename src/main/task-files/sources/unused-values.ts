@@ -24,7 +24,7 @@ const WITH_VARIABLES: readonly Imported['format'][] = [
 export function mayUse({ format, spec }: Imported, names: readonly string[], texts: readonly string[]): boolean {
   if (!WITH_VARIABLES.includes(format)) return names.some((name) => Object.hasOwn(spec.env ?? {}, name))
   const mention = new RegExp(`(?<!\\w)(?:${names.map(escaped).join('|')})(?!\\w)`)
-  return [...Object.keys(spec.env ?? {}), ...texts].some((text) => mention.test(text))
+  return [...Object.keys(spec.env ?? {}), ...(spec.imported?.fixed ?? []), ...texts].some((text) => mention.test(text))
 }
 
 /** The names of the files of `--csv` that the task does not read. */
