@@ -1,4 +1,7 @@
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { serve } from '../support/answering-server.ts'
@@ -41,6 +44,28 @@ test('no item stays when reads fail', async () => {
   const { items, counts, steps } = await store()
   const { ledger, requests } = summaryOf(await stampede('run', { steps: steps() }).ended)
   expect([items.size, counts.deletes, ledger.failed, requests.missedCleanups]).toEqual([0, 60, 12, undefined])
+})
+
+test.each([
+  ['DELETE', 2, undefined],
+  ['POST', 1, 1],
+])('a cleanup with %s is sent %i times if the server closes the connection after an error', async (method, ...want) => {
+  const spoiled = new WeakSet<object>()
+  let cleanups = 0
+  await using server = createServer(({ url, socket }, response) => {
+    if (url === '/clean') cleanups++
+    if (spoiled.has(socket)) return void socket.end()
+    if (url === '/fail') spoiled.add(socket)
+    response.writeHead(url === '/fail' ? 503 : 200).end()
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
+  const steps = [
+    { name: 'fail', request: { url: `${url}fail` } },
+    { name: 'clean', request: { method, url: `${url}clean` }, cleanup: true },
+  ]
+  const { requests } = summaryOf(await stampede('run', { load: { users: 1, iterations: 1 }, steps }).ended)
+  expect([cleanups, requests.missedCleanups]).toEqual(want)
 })
 
 test('the id that code has set is used once, and not in the next iteration', async () => {

@@ -142,6 +142,7 @@ export interface CompiledStep {
   /** The rate limits at which the user waits before it. */
   limits?: readonly string[] | undefined
   retries?: Retries | undefined
+  isCleanup?: boolean
   /** Think time after the step in iteration n, ms. */
   thinkMs(n: number): number
   /** Only for a think time with variables. Must be called before `thinkMs`. */
@@ -350,6 +351,7 @@ function compileEachStep(
       awaits: optional.flatMap(({ needs }) => needs),
       ...serversOf(step, task, { ...others, ...values, seed: own ^ 0x27d4eb2f }, placeOf),
       limits: step.rateLimit === undefined ? undefined : limitsOf(step),
+      isCleanup: step.cleanup === true,
       retries: step.retry && new Retries(step.retry, own ^ 0x165667b1),
       ...partsRead(checks, extractors, embedded, codeOfStep(spec, i, 'after').length > 0),
       embedded,

@@ -194,6 +194,14 @@ export class StepRequests implements RequestSource {
     return (flight.redirect ?? flight.own ?? this.#stepOf(flight).request).method === 'HEAD'
   }
 
+  /** Many servers close the connection after an error, which is just when a cleanup is sent. */
+  mayRepeat(slot: number): boolean {
+    const flight = this.#flights[slot]!
+    const { isCleanup, request } = this.steps[flight.step]!
+    const { method } = flight.redirect ?? flight.own ?? request
+    return isCleanup === true && (method === 'DELETE' || method === 'PUT')
+  }
+
   payloadFor(slot: number): Buffer {
     const flight = this.#enter(slot)
     const { message, source } = this.#stepOf(flight).request

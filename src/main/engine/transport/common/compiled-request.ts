@@ -116,6 +116,8 @@ export interface RequestSource {
   unsignedFor?(n: number): CompiledRequest
   /** True for a HEAD request: its response has no body. */
   isHead(n: number): boolean
+  /** True for a request that may be sent again although it is not safe, because it is an idempotent cleanup. */
+  mayRepeat?(n: number): boolean
   /** The bytes to send over a WebSocket or a TCP connection. */
   payloadFor(n: number): Buffer
   /** Set if only some responses are streams. Takes the place of `CompiledRequest.stream`. */

@@ -45,10 +45,10 @@ function messagesOf(
 ): Pick<Http1Traits, 'wire' | 'source'> {
   if (forward === null) return { wire, source: source ?? null }
   if (source === undefined) return { wire: Buffer.from(forward(wire.toString('latin1')), 'latin1'), source: null }
-  return { wire, source: { textFor: (n) => forward(source.textFor(n)), isHead: (n) => source.isHead(n) } }
+  return { wire, source: rewritten(source, forward) }
 }
 
-type Messages = Pick<RequestSource, 'textFor' | 'isHead'>
+type Messages = Pick<RequestSource, 'textFor' | 'isHead' | 'mayRepeat'>
 
 function fixedSource(wire: Buffer, headOnly: boolean): Messages {
   const text = wire.toString('latin1')
@@ -56,7 +56,15 @@ function fixedSource(wire: Buffer, headOnly: boolean): Messages {
 }
 
 function traced(source: Messages, tracer: Tracer): Messages {
-  return { textFor: (n) => tracer.addToMessage(source.textFor(n)), isHead: (n) => source.isHead(n) }
+  return rewritten(source, (text) => tracer.addToMessage(text))
+}
+
+function rewritten(source: Messages, rewrite: (text: string) => string): Messages {
+  return {
+    textFor: (n) => rewrite(source.textFor(n)),
+    isHead: (n) => source.isHead(n),
+    mayRepeat: (n) => source.mayRepeat?.(n) === true,
+  }
 }
 
 /** What all connections of a lane share: the request they send, and how they read responses. */
@@ -202,6 +210,7 @@ export class Http1Connection extends SerialSocket implements ParserHandler {
   /** The kernel accepts a small request whole or not at all, so after a failed write it is always safe to resend. */
   protected override mayResend(refused: boolean): boolean {
     if (refused && this.length < LARGE_WIRE_BYTES) return true
+    if (this.source?.mayRepeat?.(this.n) === true) return true
     return isRepeatableMessage(this.source === null ? this.wire.toString('latin1') : this.text)
   }
 
