@@ -107,9 +107,9 @@ export const runText = {
   'run.stretchErrors': { en: '{count} in this time range', 'zh-CN': '此时间范围内 {count}' },
   'run.noStretchErrors': { en: 'No errors in this time range', 'zh-CN': '此时间范围内没有错误' },
   'run.busyUsers': {
-    en: 'Up to {iterations} iterations ran at once with {users} users ({data}), so some had several sessions at a time. If the target does not allow that, add users or lower the rate.',
+    en: 'Up to {iterations} iterations ran at once, but {data} has accounts for only {users}, so an account had several sessions at a time. If the target does not allow that, add accounts or lower the load.',
     'zh-CN':
-      '最多有 {iterations} 次迭代同时进行，而 {data} 中只有 {users} 个用户，因此同一用户同时登录了多次。如果被测系统不允许，请增加用户或降低速率。',
+      '最多有 {iterations} 次迭代同时进行，而 {data} 中只有 {users} 个账号，因此同一账号同时登录了多次。如果被测系统不允许，请增加账号或降低负载。',
   },
   'run.noErrors': { en: 'No errors', 'zh-CN': '没有错误' },
   'run.notStarted': { en: 'No load was sent', 'zh-CN': '未发送任何负载' },

@@ -54,7 +54,7 @@ test('the summary says if the same user was signed in several times when errors 
   const spec = { ...specOf({ rate: 10, duration: '30s' }), data }
   const points = summary.points.map((point) => ({ ...point, inFlight: 18 }))
   const text = (change: object): string => renderSummary({ ...summary, points, ...change }, 'en', false, null, spec)
-  expect(text({ errors })).toContain('Up to 18 iterations ran at once with 4 users (users)')
+  expect(text({ errors })).toContain('Up to 18 iterations ran at once, but users has accounts for only 4,')
   expect(text({ errors: [] })).not.toContain('ran at once')
 })
 
