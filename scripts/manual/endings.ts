@@ -45,7 +45,8 @@ const CAUSE_MEANINGS: Record<Cause, string> = {
   'teardown-error': '`teardown()` threw an error',
   'teardown-timeout': '`teardown()` took too long',
   'teardown-could-not-run': 'the process for `teardown()` failed',
-  'not-compared': '`--fail-on worse` could judge no time, or the load turned out to differ from that of the baseline',
+  'not-compared':
+    '`--fail-on worse` could judge too little, or the load turned out to differ from that of the baseline',
   'counts-differ': 'the counts do not add up',
   'load-differs': 'load was lost, more was sent than planned, or another machine lowered it',
   'generator-cpu': 'the generator ran out of CPU',

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { shownVerdict } from '../../../src/shared/compare/cannot-tell.ts'
 import { compareRuns, type Comparison } from '../../../src/shared/compare/compare.ts'
-import { gateResultOf } from '../../../src/main/app/single-run/baseline-gate.ts'
+import { gateResultOf, isWeakBaseline } from '../../../src/shared/compare/gate.ts'
+import { notJudged } from '../../../src/shared/compare/judge.ts'
 import { partRows } from '../../../src/shared/compare/part-rows.ts'
 import { fisher } from '../../../src/shared/compare/rank-test.ts'
 import { distinctPartChanges, trendChangeText, undecidedTexts } from '../../../src/shared/compare/trend-text.ts'
@@ -82,6 +83,28 @@ test.each([2, 0.4])('at %d/s for 20 s, a change from 60 to 987 ms is found', (pe
 test('three responses are too few, and the gate says so', () => {
   const comparison = compared(single(1, { perSecond: 0.15 }), single(2, { perSecond: 0.15, medianMs: 900 }))
   expect([comparison.cannotTell, gateResultOf(comparison)]).toEqual(['all', 'cannot-tell'])
+})
+
+test.each([
+  [1, 'cannot-tell'],
+  [2, 'cannot-tell'],
+  [3, 'not-worse'],
+])('if only %i of 4 equal steps are judged, and not the whole run, the gate says %s', (judged, result) => {
+  const open = <Part extends Pick<Comparison, 'metrics'>>(part: Part): Part => ({
+    ...part,
+    metrics: part.metrics.map((one) => ({ ...one, figures: one.figures.map(({ value }) => notJudged(value)) })),
+  })
+  for (const runs of [[shop(4, 1), shop(4, 2)], [shop(4, 1), shop(4, 2)].map(inScenario)]) {
+    const comparison = open(compared(...runs))
+    const steps = comparison.steps!.map((step, i) => (i < judged ? step : open(step)))
+    expect(gateResultOf({ ...comparison, steps, scenarios: (comparison.scenarios ?? []).map(open) })).toBe(result)
+  }
+})
+
+test('an unsteady baseline is to blame only if the run is steady', () => {
+  const [steady, unsteady] = [single(2, { perSecond: 50 }), single(1, { perSecond: 50, swing: 2, memory: 0.9 })]
+  expect(isWeakBaseline(unsteady, steady)).toBe(true)
+  expect([isWeakBaseline(steady, unsteady), isWeakBaseline(unsteady, unsteady)]).toEqual([false, false])
 })
 
 test('a step that is rare, or missing in one run, is not called unchanged', () => {

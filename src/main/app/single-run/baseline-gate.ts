@@ -20,7 +20,7 @@ import {
 import type { Summary } from '../../../shared/results/summary.ts'
 import { messageOf } from '../../../shared/results/scenarios/parent-verdict.ts'
 import { doubtOfBaseline } from '../../../shared/compare/baseline.ts'
-import { timingOf } from '../../../shared/compare/metrics.ts'
+import { gateResultOf, isWeakBaseline } from '../../../shared/compare/gate.ts'
 import { whyNotPlannedAlike } from '../../../shared/compare/planned-run.ts'
 import { shareableSpec } from '../../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -74,10 +74,12 @@ export function openGate(
   const canRepeat = workloadsIn(spec).every((one) => limitingData(one.spec) === null)
   let runs = 0
   let last: Comparison | null = null
+  let needsNewBaseline = false
   const compare = (summary: Summary): BaselineResult => {
     if (baseline === null) return { warning: msg('warning.no-baseline') }
     last = shareableBaseline(baseline, { summary, spec })
-    return { failure: failureOf(last), warning: doubtOfBaseline(baseline) }
+    needsNewBaseline = gateResultOf(last) === 'cannot-tell' && isWeakBaseline(baseline.summary, summary)
+    return { failure: failureOf(last, needsNewBaseline), warning: doubtOfBaseline(baseline) }
   }
   return {
     async judge(summary, app) {
@@ -92,7 +94,9 @@ export function openGate(
     needsAnotherRun(summary) {
       const { outcome, cause } = summary.ending
       const isInDoubt =
-        cause === 'not-compared' ? last?.comparable === true : ['worse', 'not-trustworthy', 'aborted'].includes(outcome)
+        cause === 'not-compared'
+          ? last?.comparable === true && !needsNewBaseline
+          : ['worse', 'not-trustworthy', 'aborted'].includes(outcome)
       // A run that the user has stopped is not repeated.
       if (!isInDoubt || !canRepeat || ++runs === RUNS_TO_FAIL || wasStopped(summary)) return false
       print(
@@ -116,14 +120,14 @@ function changeLine(comparison: Comparison, language: Language): string {
   return `${comparison.comparable ? figures : words('comparison.not-comparable')} ${note}`.trim()
 }
 
-function failureOf(comparison: Comparison): BaselineResult['failure'] {
+function failureOf(comparison: Comparison, needsNewBaseline: boolean): BaselineResult['failure'] {
   switch (gateResultOf(comparison)) {
     case 'not-worse':
       return undefined
     case 'worse':
       return { cause: 'worse-than-baseline', sentence: msg('verdict.worse', { figures: worseFigures(comparison) }) }
     case 'cannot-tell':
-      return { cause: 'not-compared', sentence: msg('warning.cannot-tell') }
+      return { cause: 'not-compared', sentence: msg(needsNewBaseline ? 'baseline.weak' : 'warning.cannot-tell') }
     case 'not-comparable': {
       const [reason = ''] = comparison.warnings.map(messageOf)
       return { cause: 'not-compared', sentence: msg('warning.not-comparable', { reason }) }
@@ -155,20 +159,4 @@ export function requireFailOn(verdict: string | undefined): void {
     throw new AppError('bad-input', `--fail-on: "${verdict}" is not a valid verdict.`, {
       hint: 'Write --fail-on worse.',
     })
-}
-
-/** `cannot-tell`: nothing is worse, but no time could be judged. */
-export type GateResult = 'worse' | 'not-worse' | 'cannot-tell' | 'not-comparable'
-
-/** What a comparison with a baseline means for `--fail-on worse`. */
-export function gateResultOf({ verdict, cannotTell, metrics, scenarios = [] }: Comparison): GateResult {
-  if (verdict === 'worse' || verdict === 'not-comparable') return verdict
-  // Users who hold connections get few responses, but many messages.
-  const hasTiming = [metrics, ...scenarios.map((one) => one.metrics)]
-    .flat()
-    .some(
-      ({ metric, figures }) =>
-        timingOf(metric) !== null && figures.slice(1).every((one) => one.verdict !== 'not-judged'),
-    )
-  return cannotTell === 'all' && !hasTiming ? 'cannot-tell' : 'not-worse'
 }

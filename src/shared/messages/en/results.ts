@@ -153,6 +153,8 @@ export const results = {
   'baseline.renew': 'Use the load of the baseline, or run the task once without --fail-on for a new one.',
   'warning.no-baseline': 'Nothing was compared, because there is no baseline yet.',
   'warning.not-comparable': 'Nothing was compared with the baseline. {reason}',
+  'baseline.weak':
+    'The baseline has too little data, or is too unsteady, to tell whether the response times are worse. Make a new baseline with a longer run on a quiet machine.',
   'warning.cannot-tell':
     'There is too little data to tell whether the response times are worse than those of the baseline. Run the test for longer.',
   'warning.short':

@@ -128,6 +128,7 @@ export const results: Record<keyof typeof english, string> = {
   'baseline.renew': '请使用与基线相同的负载，或先不带 --fail-on 运行一次任务以得到新的基线。',
   'warning.no-baseline': '尚无基线，因此未做任何对比。',
   'warning.not-comparable': '未与基线做任何对比。{reason}',
+  'baseline.weak': '基线的数据太少或波动太大，无法判断响应时间是否变差。请在空闲的机器上用更长的运行重新生成基线。',
   'warning.cannot-tell': '数据太少，无法判断响应时间是否比基线更差。请延长测试时间。',
   'warning.short': '仅处理了 {achieved}（目标 {target}）。发压端在部分时间内滞后，因此原因不一定在被测服务。',
   'warning.bound': '被测服务仅处理了 {achieved}（目标 {target}）；发压端运行正常。',
