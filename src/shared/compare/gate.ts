@@ -1,7 +1,7 @@
 import type { Summary } from '../results/summary.ts'
 import { compareRuns } from './compare.ts'
 import type { ComparedMetric, Comparison } from './comparison.ts'
-import { timingOf } from './metrics.ts'
+import { timingOf, type RowMetric } from './metrics.ts'
 import { partKey } from './part-name.ts'
 
 /** `cannot-tell`: nothing is worse, but the times of most of the test could not be judged. */
@@ -36,16 +36,35 @@ function canJudge(...runs: [Summary, Summary]): boolean {
  * requests. Among many parts, one is often judged by chance, and says nothing about the others.
  */
 function isMostlyJudged({ metrics, scenarios = [], steps = [], stepResults }: Comparison, run: number): boolean {
-  const isJudged = (part: { metrics: readonly ComparedMetric[] }): boolean => hasJudged(part.metrics, run)
-  if (isJudged({ metrics }) || (scenarios.length > 0 && scenarios.every(isJudged))) return true
-  const judgedScenarios = new Set<string | undefined>(scenarios.filter(isJudged).map(({ name }) => name))
-  const judgedSteps = new Set(steps.filter(isJudged).map(partKey))
+  const judgedScenarios = new Set<string | undefined>(
+    scenarios
+      .filter((one) =>
+        isJudgedWhole(
+          one.metrics,
+          run,
+          steps.some(({ scenario }) => scenario === one.name),
+        ),
+      )
+      .map(({ name }) => name),
+  )
+  if (isJudgedWhole(metrics, run, steps.length + scenarios.length > 0)) return true
+  if (scenarios.length > 0 && judgedScenarios.size === scenarios.length) return true
+  const judgedSteps = new Set(steps.filter((step) => hasJudged(step.metrics, run)).map(partKey))
   let balance = 0
   // A transaction would count the requests of its steps again.
   for (const row of stepResults?.[run] ?? [])
     if (!row.transaction)
       balance += judgedScenarios.has(row.scenario) || judgedSteps.has(partKey(row)) ? row.count : -row.count
   return balance > 0
+}
+
+/** The figures that describe most of a run. The highest percentiles are often unsteady in a sound one. */
+const MAIN_FIGURES: readonly RowMetric[] = ['rate', 'p50', 'p75', 'p90']
+
+/** The median of several parts does not speak for them if other main figures are too unsteady to be judged. */
+function isJudgedWhole(metrics: readonly ComparedMetric[], run: number, hasParts: boolean): boolean {
+  const isUnsteady = metrics.some(({ metric, figures }) => MAIN_FIGURES.includes(metric) && figures[run]?.unsteady)
+  return hasJudged(hasParts && isUnsteady ? metrics.filter(({ metric }) => timingOf(metric) !== null) : metrics, run)
 }
 
 /** Other times count too, because users who hold connections get few responses, but many messages. */

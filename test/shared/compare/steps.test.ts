@@ -101,6 +101,19 @@ test.each([
   }
 })
 
+test.each([
+  ['rate', 'cannot-tell'],
+  ['p90', 'cannot-tell'],
+  ['p99', 'not-worse'],
+])('if no step is judged and the %s of the run is unsteady, the gate says %s', (unsteady, result) => {
+  const comparison = compared(shop(4, 1), shop(4, 2))
+  const figures = [notJudged(1), { ...notJudged(1, 0), unsteady: true as const }]
+  const metrics = comparison.metrics.map((one) => (one.metric === unsteady ? { ...one, figures } : one))
+  const steps = comparison.steps!.map((step) => ({ ...step, metrics: [] }))
+  expect(gateResultOf({ ...comparison, metrics, steps })).toBe(result)
+  expect(gateResultOf({ ...comparison, metrics })).toBe('not-worse')
+})
+
 test('an unsteady baseline is to blame only if the run is steady', () => {
   const [steady, unsteady] = [single(2, { perSecond: 50 }), single(1, { perSecond: 50, swing: 2, memory: 0.9 })]
   expect(isWeakBaseline(unsteady, steady)).toBe(true)
