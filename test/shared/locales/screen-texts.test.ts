@@ -45,6 +45,7 @@ const EXCEPTIONS: Record<string, string[]> = {
     'secretSource.line',
     'secretSource.twice',
     'start.keepLength',
+    'start.replaceScenarios',
     'start.useProxy',
   ],
   'it is about how this program was started': [
