@@ -44,7 +44,7 @@ async function runUsers(spec: TaskSpec, report: Report, store: SharedStore): Pro
   }
   const lost = (): void => reject(new Error('An iteration was not executed.'))
   const lane = await createIterationLane(prepared, {
-    lanes: prepared.specs.map(() => 'http1'),
+    lanes: prepared.compiled.steps.map(() => 'http1'),
     options: {
       maxConnections: 100,
       maxInFlight: 100,
