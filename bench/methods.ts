@@ -34,7 +34,7 @@ export const TITLES: Record<GroupName, string> = {
 /** What all groups have in common. */
 export const METHOD = [
   'Everything runs on loopback, the server on one core, the client on another. The tools run in interleaved rounds, and',
-  'ratios ("A / B") are calculated within each round. The tables show the median, the minimum and the maximum of "n"',
+  'ratios ("A / B") are calculated within each round. The tables show the median and the range of "n"',
   'rounds. A round is discarded if other programs used more than ' +
     `${LOUD.foreignPercent} % of a core, or the hypervisor more than ${LOUD.stealPercent} %.`,
   '',

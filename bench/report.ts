@@ -18,20 +18,22 @@ export function rowLine(row: Row): string {
   return `  ${[`${what}: ${figure}`, ...remarks.filter((remark) => remark !== '')].join('; ')}`
 }
 
-/** The lines of a table. */
+/** The lines of a table, without the columns that all rows leave empty. */
 export function markdownTable(rows: readonly Row[]): string[] {
-  return ['| what | median | min – max | n | remarks |', '|---|---|---|---|---|', ...rows.map(tableLine)]
+  const [headings, cells] = [['what', 'median', 'range', 'n', 'remarks'], rows.map(cellsOf)]
+  const line = (all: string[]): string => `| ${all.filter((_, i) => cells.some((row) => row[i] !== '')).join(' | ')} |`
+  return [line(headings), line(headings.map(() => '---')).replaceAll(' ', ''), ...cells.map(line)]
 }
 
-function tableLine(row: Row): string {
+function cellsOf(row: Row): string[] {
   const { what, unit, spread, discarded, quiet, note } = row
   const withUnit = (value: number): string =>
     unit === '' || !Number.isFinite(value) ? formatFigure(value) : `${formatFigure(value)} ${unit}`
-  const range = spread.n === 0 ? '–' : `${formatFigure(spread.min)} – ${formatFigure(spread.max)}`
+  const range = spread.n < 2 ? '' : [spread.min, spread.max].map(formatFigure).join(spread.min < 0 ? ' to ' : '–')
   const remarks = [
     quiet ? '' : 'busy machine',
     discarded > 0 ? `${discarded} disturbed ${discarded === 1 ? 'round' : 'rounds'} discarded` : '',
     note.replace(/[\s|]+/g, ' '),
   ].filter((remark) => remark !== '')
-  return `| ${[what, withUnit(spread.median), range, spread.n, remarks.join('; ')].join(' | ')} |`
+  return [what, withUnit(spread.median), range, String(spread.n), remarks.join('; ')]
 }

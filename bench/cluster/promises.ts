@@ -10,7 +10,7 @@ import { masterSilent, workerCutOff, workerKilled, workerSilent } from './lost-n
 import { ordersObeyed } from './orders.ts'
 import { redisOutage } from './outage.ts'
 import { isKept, promiseLine, type Promised } from './promise.ts'
-import { scale } from './scale.ts'
+import { FEW, MANY, scale } from './scale.ts'
 import { storedWeek } from './stored-week.ts'
 
 /**
@@ -64,10 +64,17 @@ async function main(argv: string[]): Promise<number> {
 
 function markdownOf(measured: ReadonlyMap<string, Promised[]>, command: string): string {
   const machine = describeMachine(chooseCores()).filter(([name]) => name !== 'wrk')
-  const section = (text: string[], rows: Promised[] = []): string[] =>
+  const section = (text: string[], columns: string[], rows: Promised[] = []): string[] =>
     rows.length === 0
       ? []
-      : ['', ...text, '', '| what | median | max | n |', '|---|---|---|---|', ...rows.map(promiseLine)]
+      : [
+          '',
+          ...text,
+          '',
+          `| what | ${columns.join(' | ')} | n |`,
+          `|---|${'---|'.repeat(columns.length)}---|`,
+          ...rows.map(promiseLine),
+        ]
   return [
     '# Failures and growth of a cluster',
     '',
@@ -76,9 +83,10 @@ function markdownOf(measured: ReadonlyMap<string, Promised[]>, command: string):
     ...machine.map(([name, value]) => `- ${name}: ${value.replace(/; server on core.*/, '')}`),
     ...section(
       OF_FAILURES,
+      ['median', 'max'],
       [...measured].flatMap(([name, rows]) => (name === 'scale' ? [] : rows)),
     ),
-    ...section(OF_SCALE, measured.get('scale')),
+    ...section(OF_SCALE, [`median with ${FEW}`, `median with ${MANY}`, `max with ${MANY}`], measured.get('scale')),
     '',
   ].join('\n')
 }

@@ -7,7 +7,7 @@ import { startReceivingShop, writeLargeProject } from '../../test/support/travel
 import { until } from '../../test/support/until.ts'
 import type { Promised } from './promise.ts'
 
-const [FEW, MANY] = [3, 30]
+export const [FEW, MANY] = [3, 30]
 const FILE_BYTES = 20e6
 const RATE_PER_WORKER = 5
 const RUN_SECONDS = 15
@@ -44,27 +44,18 @@ export async function scale(rounds: number): Promise<Promised[]> {
     unit: Promised['unit'],
     bound: number | null,
     of: (one: Figures) => number,
-  ): Promised[] => [
-    { what: `${FEW} workers: ${what}`, unit, bound, values: all.map(({ few }) => of(few)) },
-    { what: `${MANY} workers: ${what}`, unit, bound, values: all.map(({ many }) => of(many)) },
-  ]
-  const ofCpu = (who: keyof Cpu, phase: keyof typeof PHASES): Promised[] => {
-    const what = `CPU of ${PROCESSES[who]} ${PHASES[phase]}`
-    const values = all.map(({ few, many }) => many.cpu[phase][who] / few.cpu[phase][who])
-    return [
-      ...both(what, 'ms', null, ({ cpu }) => cpu[phase][who]),
-      { what: `${MANY} workers / ${FEW} workers: ${what}`, unit: 'times', bound: null, values },
-    ]
-  }
+  ): Promised => ({ what, unit, bound, values: all.map(({ many }) => of(many)), ofFew: all.map(({ few }) => of(few)) })
+  const ofCpu = (who: keyof Cpu, phase: keyof typeof PHASES): Promised =>
+    both(`CPU of ${PROCESSES[who]} ${PHASES[phase]}`, 'ms', null, ({ cpu }) => cpu[phase][who])
   return [
-    ...both('until all have joined', 'ms', null, ({ joinMs }) => joinMs),
-    ...both(PHASES.transfer, 'ms', null, ({ transferMs }) => transferMs),
-    ...both('from the command to the first request, with a file of 20 MB', 'ms', null, ({ startMs }) => startMs),
-    ...both('from the last request until all have ended', 'ms', null, ({ endMs }) => endMs),
-    ...both('requests in the result', 'requests', null, ({ counted }) => counted),
-    ...both('requests at the target', 'requests', null, ({ received }) => received),
-    ...both('a wrong count or row, an unused worker, or an exit code other than 0', 'runs', 0, ({ faults }) => faults),
-    ...keysOf(PROCESSES).flatMap((who) => keysOf(PHASES).flatMap((phase) => ofCpu(who, phase))),
+    both('until all have joined', 'ms', null, ({ joinMs }) => joinMs),
+    both(PHASES.transfer, 'ms', null, ({ transferMs }) => transferMs),
+    both('from the command to the first request, with a file of 20 MB', 'ms', null, ({ startMs }) => startMs),
+    both('from the last request until all have ended', 'ms', null, ({ endMs }) => endMs),
+    both('requests in the result', 'requests', null, ({ counted }) => counted),
+    both('requests at the target', 'requests', null, ({ received }) => received),
+    both('a wrong count or row, an unused worker, or an exit code other than 0', 'runs', 0, ({ faults }) => faults),
+    ...keysOf(PROCESSES).flatMap((who) => keysOf(PHASES).map((phase) => ofCpu(who, phase))),
   ]
 }
 

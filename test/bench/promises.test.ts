@@ -26,4 +26,6 @@ test('a guarantee holds if its maximum is within the limit, and is shown with me
   expect(isKept({ ...promised, bound: 199 })).toBe(false)
   expect(isKept({ ...promised, bound: null })).toBeNull()
   expect(promiseLine(promised)).toBe('| it | 100 ms | 200 ms | 200 |')
+  expect(isKept({ ...promised, ofFew: [201] })).toBe(false)
+  expect(promiseLine({ ...promised, ofFew: [7] })).toBe('| it | 7 ms | 100 ms | 200 ms | 200 |')
 })

@@ -48,7 +48,7 @@ test('markdownOf names the machine, and gives the reason for a failed group', ()
     ...PAGE,
     machine: [['Node', '24']],
   })
-  expect(page).toContain('| stampede / wrk | 1.2 × | 1.2 – 1.2 | 1 |  |')
-  expect(page).toContain('| k6 | – | – | 0 | not here |')
+  expect(page).toContain('| stampede / wrk | 1.2 × | 1 |')
+  expect(page).toContain('| k6 | – | 0 | not here |')
   expect(page).toContain('- Node: 24')
 })
