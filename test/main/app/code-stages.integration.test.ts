@@ -235,3 +235,14 @@ describe.for(Object.entries(CREDENTIALS))('%s for all steps', ([, credentials]) 
     expect(own).toEqual(['/login -', '/list Bearer a', '/again -', '/teardown Bearer a'])
   })
 })
+
+test('Try once shows the values of a setup without their types', async () => {
+  const { url } = await serve()
+  const steps = [
+    { name: 'setup', once: 'setup', request: { url }, extract: { account: '$.token' } },
+    { name: 'read', request: { url: `${url}{{step.account}}` }, after: "pm.variables.get('account')" },
+  ]
+  const result = await (await openApi())['task.tryOnce']({ spec: { ...COMMON, steps } })
+  expect(JSON.stringify(result)).toContain('"extracted":{"account":"a"}')
+  expect(JSON.stringify(result)).not.toContain(':type')
+})

@@ -4,6 +4,7 @@ import { msg } from '../../../shared/messages/en/task.ts'
 import { english, mapText, messageOfField, type Text } from '../../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
+import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { hasSteps, setupValues } from '../../../shared/task/steps/steps.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -232,7 +233,7 @@ export class StepLifecycle {
     if (shared !== undefined) part.shared.entries = shared
     const results = (result.steps ?? []).map((step) => withThrownPath(step, { steps }, stepNamesOf(spec)))
     const scrub = scrubberFor(() => secrets)
-    this.#options.listener?.({ stage, scenario, result: { ...result, steps: results }, scrub })
+    this.#options.listener?.({ stage, scenario, result: { ...result, steps: results.map(withoutTypes) }, scrub })
     part.logs[stage] = keptLogOf(results, spec, secrets)
     part.metrics[stage] = recordedIn(results, spec, secrets)
     for (const failed of results.filter(({ ok }) => !ok)) {
@@ -276,6 +277,12 @@ function withValuesOf(parts: readonly Part[], task: TaskSpec): TaskSpec {
     const { spec, shared } = part
     return { ...written, steps: hasStepCode(spec) ? withSharedValues(spec.steps, shared.entries) : spec.steps }
   })
+}
+
+/** The types of its values are only passed on to the run, and not shown. */
+function withoutTypes(step: TryStep): TryStep {
+  const values = Object.entries(step.extracted).filter(([name]) => valueNameOf(name) === name)
+  return { ...step, extracted: Object.fromEntries(values) }
 }
 
 /** The values of a setup were not known yet when its code logged them, so they are masked only now. */
