@@ -114,8 +114,8 @@ export const overviewText = {
   'result.median': { en: 'median', 'zh-CN': '中位数' },
   'result.same': { en: 'No change beyond noise.', 'zh-CN': '没有超出噪声范围的变化。' },
   'result.cannotTell': {
-    en: 'Cannot tell for {names} (too little data, or too unsteady). Nothing else has changed.',
-    'zh-CN': '无法判断：{names}（数据太少或波动太大）。其余没有变化。',
+    en: 'Cannot tell for {names}: too little data, or too unsteady. Nothing else has changed.',
+    'zh-CN': '无法判断：{names}，数据太少或波动太大。其余没有变化。',
   },
 
   'result.withoutDelay': {

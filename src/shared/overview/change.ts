@@ -1,4 +1,6 @@
 import {
+  hasJudgedTime,
+  isInDoubt,
   isUndecided,
   comparedParts,
   shownVerdict,
@@ -129,10 +131,17 @@ function unchangedText(baseline: Comparison, nameOf: (part: ComparedPart) => str
   const names = new Set(
     comparedParts(baseline)
       .filter(isUndecided)
-      .map((part) => nameOf(part) || words('compare.wholeRun')),
+      .map((part) => undecidedName(part, nameOf(part) || words('compare.wholeRun'), words)),
   )
   const more = names.size > MAX_CHANGES ? ` ${words('compare.more', { count: names.size - MAX_CHANGES })}` : ''
   return words('result.cannotTell', { names: `${[...names].slice(0, MAX_CHANGES).join(', ')}${more}` })
+}
+
+/** A part whose times were judged is named with the figures that were not. */
+function undecidedName(part: ComparedPart, name: string, words: OverviewWords): string {
+  if (!hasJudgedTime(part)) return name
+  const open = part.metrics.filter(({ metric, figures }) => figures.some((one) => isInDoubt(part, metric, one)))
+  return words('result.figureOf', { name, figure: open.map(({ metric }) => metric).join(', ') })
 }
 
 /** One change for each kind of figure, such as response time, errors or time to the first text. */

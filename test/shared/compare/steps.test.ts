@@ -9,6 +9,8 @@ import { distinctPartChanges, trendChangeText, undecidedTexts } from '../../../s
 import { TrendBuilder, type Trend } from '../../../src/shared/compare/trend.ts'
 import { trendText } from '../../../src/shared/locales/trend.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
+import { changeOf } from '../../../src/shared/overview/change.ts'
+import { differenceWords } from '../../../src/shared/overview/difference/wording.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { asReleased, runOfSteps, stepsOf, type StepBehaviour } from './simulated-steps.ts'
 import { worseFigures } from './worse-figures.ts'
@@ -112,6 +114,15 @@ test.each([
   const steps = comparison.steps!.map((step) => ({ ...step, metrics: [] }))
   expect(gateResultOf({ ...comparison, metrics, steps })).toBe(result)
   expect(gateResultOf({ ...comparison, metrics })).toBe('not-worse')
+})
+
+test('a run whose median is judged is named with the figure that is not', () => {
+  const comparison = compared(shop(4, 1), shop(4, 2))
+  const figures = [notJudged(1), { ...notJudged(1, 0), unsteady: true as const }]
+  const metrics = comparison.metrics.map((one) => (one.metric === 'p99' ? { ...one, figures } : one))
+  const wording = { words: differenceWords('en'), sentence: () => '' }
+  const { note } = changeOf({ ...comparison, metrics, cannotTell: 'some' }, [], wording)
+  expect(note).toMatch(/^Cannot tell for the run as a whole \(p99\)/)
 })
 
 test('an unsteady baseline is to blame only if the run is steady', () => {

@@ -117,7 +117,8 @@ function changeLine(comparison: Comparison, language: Language): string {
   const sentence = (message: MessageData): string => translate(language, message)
   const { changes, note } = changeOf(comparison, comparison.stepResults?.[1] ?? [], { words, sentence })
   const figures = changes.map(({ tone, text }) => `${tone === 'bad' ? '✕' : '✓'} ${text}`).join('; ')
-  return `${comparison.comparable ? figures : words('comparison.not-comparable')} ${note}`.trim()
+  if (!comparison.comparable) return `${words('comparison.not-comparable')} ${note}`.trim()
+  return [figures, note].filter(Boolean).join('. ')
 }
 
 function failureOf(comparison: Comparison, needsNewBaseline: boolean): BaselineResult['failure'] {
