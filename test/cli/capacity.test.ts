@@ -142,7 +142,8 @@ describe('stampede capacity', () => {
   test('exits with 99 when the thresholds fail at every rate', async () => {
     const options = newOptions()
     const ended = await runCommand(['capacity', `${nginx.url}busy`, '-r', '1', ...BRIEF], options)
-    expect(ended.stdout).toBe('No rate meets the thresholds, down to 1 req/s.\n')
+    // On a busy machine, a note on other programs follows.
+    expect(ended.stdout.split('\n')[0]).toBe('No rate meets the thresholds, down to 1 req/s.')
     expect(ended.code).toBe(99)
   })
 
