@@ -85,7 +85,9 @@ async function firstRun(): Promise<void> {
 async function checkPackage(): Promise<void> {
   await asUser(first, 'set -e; stampede doctor --self-test; stampede docs --print fleet')
   assert.match(await first.sh('dpkg --listfiles stampede-server'), /\.cjs\.main/, 'the package has compiled code')
-  assert.doesNotMatch(await asUser(first, 'find .cache/stampede'), /\.cjs\.main/, 'the user needs no copy of it')
+  // The converter for TypeScript's enums is rarely needed, so the package has no compiled code of it.
+  const copies = await asUser(first, "find .cache/stampede -not -name 'package-amaro.*'")
+  assert.doesNotMatch(copies, /\.cjs\.main/, 'the user needs no copy of it')
   assert.doesNotMatch(await first.sh('dpkg-query --show'), /libgtk|libx11|nodejs/)
 }
 

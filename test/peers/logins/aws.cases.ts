@@ -129,10 +129,14 @@ async function objectsOn(pattern: RegExp): Promise<string[]> {
   return lines.map((line) => JSON.parse(line).key).filter((key) => pattern.test(key))
 }
 
-/** The stored runs, and the task as it is shown. The stored task itself keeps its secrets, to be started again. */
+/**
+ * The stored runs, and the task as it is shown. The stored task itself keeps its secrets, to be started again. A cluster
+ * keeps only the run of such a task.
+ */
 async function storedTexts(folder: string, flags: string[] = []): Promise<string[]> {
-  const [, id] = /"taskId": ?"(\w+)"/.exec(readFileSync(join(folder, 'out.json'), 'utf8'))
-  const shown = await runIn(folder, [...CLI, 'task', 'show', id, '--json', ...flags])
+  const { id, taskId } = JSON.parse(readFileSync(join(folder, 'out.json'), 'utf8')).run
+  const command = flags.length > 0 ? ['history', id] : ['task', 'show', taskId]
+  const shown = await runIn(folder, [...CLI, ...command, '--json', ...flags])
   assert.equal(shown.code, 0, shown.output)
   if (flags.length > 0) return [shown.output]
   const database = new DatabaseSync(join(folder, '.data', 'stampede.db'), { readOnly: true })
@@ -170,7 +174,7 @@ async function runTask(folder: string, flags: string[] = []): Promise<string> {
   const secrets = await assertNoSecrets(folder, [
     run.output,
     tried.output,
-    ...(await storedTexts(folder, flags.slice(0, 2))),
+    ...(await storedTexts(folder, flags.slice(0, 4))),
   ])
   const requests = readFileSync(join(folder, 'out.csv'), 'utf8').trim().split('\n').length - 1
   return `${requests} requests of 10 users, ${stored.length} objects in their own folders, none of ${secrets} secrets in an output`
