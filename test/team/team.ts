@@ -127,7 +127,7 @@ async function replaceCode(): Promise<void> {
   await run(' --workers 2')
 }
 
-/** The same task and password without TLS, which shows that a capture would reveal them. */
+/** The same run without TLS, which shows that a capture would reveal the password. The task is encrypted in any case. */
 async function captureWithoutTls(): Promise<Buffer> {
   const { address, password, secret } = readJoinCode(terminal.clipboard)
   const { hostname } = new URL(address)
@@ -141,9 +141,9 @@ async function captureWithoutTls(): Promise<Buffer> {
 async function checkSecrets(packets: Buffer): Promise<void> {
   const hidden = { ...secrets, task: MARKER }
   assert.deepEqual(foundIn(packets, hidden), [])
-  assert.deepEqual(foundIn(await captureWithoutTls(), hidden), ['second password', 'task'])
+  assert.deepEqual(foundIn(await captureWithoutTls(), hidden), ['second password'])
   say(
-    `${packets.length} bytes on the link have no code, password, secret or task. Without TLS, they have password and task.`,
+    `${packets.length} bytes on the link have no code, password, secret or task. Without TLS, they have the password.`,
   )
   const [journals, commandLines] = [(await Promise.all(machines.map(journalOf))).join(), [...seenArguments].join()]
   assert(journals.includes('cluster init') && commandLines.includes('worker\0--may-lead'))
