@@ -38,7 +38,7 @@ export class Terminal {
   }
 
   #answerTo(text: string): string | null {
-    if (/Paste the join code.*: $/.test(text)) return this.clipboard
+    if (/Paste the join code.*: /.test(text)) return this.clipboard
     return /\[y\/n\] $/i.test(text) ? 'y' : null
   }
 }
