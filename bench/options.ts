@@ -101,7 +101,7 @@ export interface Options {
 
 export const HELP = `npm run bench -- [groups] [flags]
   groups    ${GROUPS.join(' ')}  or all
-            (default: ${USUAL_GROUPS.join(' ')}, the figures of the README, in about 25 minutes)
+            (default: ${USUAL_GROUPS.join(' ')}, the figures of the README, in about 20 minutes)
   --quick   short rounds, to see that everything works
   --rounds N  rounds per measurement
   --long    memory over 10 minutes
