@@ -10,22 +10,12 @@ import { startRedisOn } from '../targets/redis.ts'
 
 const PROCESSES = 2
 const SETTLE_SECONDS = 15
-/** One core can simulate at most this many complete nodes. Larger fleets only simulate their messages. */
-const MAX_WHOLE = 1000
-
-interface Fleet {
-  workers: number
-  /** Number of nodes that share two connections; in the product each node has its own. */
-  perLink: number
-}
+/** One core can simulate no more nodes than this. */
+const WORKERS = 1000
 
 /** Measures a simulated fleet that uses the adapters and drivers of the product; only the engines are simulated. */
-export async function fleet(bench: Bench): Promise<Row[]> {
-  const sizes = bench.options.quick ? [Number(process.env['STAMPEDE_FLEET'] ?? 200)] : [1000, 5000]
-  const rows: Row[] = []
-  for (const workers of sizes)
-    rows.push(...(await measureFleet(bench, { workers, perLink: workers > MAX_WHOLE ? 10 : 1 })))
-  return rows
+export function fleet(bench: Bench): Promise<Row[]> {
+  return measureFleet(bench, bench.options.quick ? Number(process.env['STAMPEDE_FLEET'] ?? 200) : WORKERS)
 }
 
 interface Second {
@@ -33,7 +23,7 @@ interface Second {
   redisSeconds: number
 }
 
-async function measureFleet(bench: Bench, { workers, perLink }: Fleet): Promise<Row[]> {
+async function measureFleet(bench: Bench, workers: number): Promise<Row[]> {
   bench.say(`fleet of ${workers}:`)
   const redis = await startRedisOn(bench.cores.server, bench.folder)
   const children: ChildProcess[] = []
@@ -49,13 +39,7 @@ async function measureFleet(bench: Bench, { workers, perLink }: Fleet): Promise<
   try {
     const each = workers / PROCESSES
     const members = Array.from({ length: PROCESSES }, (_, index) =>
-      started(
-        bench.cores.server,
-        workers > MAX_WHOLE ? 'light-workers.ts' : 'workers.ts',
-        String(index * each),
-        String(each),
-        String(perLink),
-      ),
+      started(bench.cores.server, 'workers.ts', String(index * each), String(each)),
     )
     await Promise.all(members.map(messageFrom))
     const master = started(bench.cores.client, 'master.ts', String(workers))
@@ -63,7 +47,7 @@ async function measureFleet(bench: Bench, { workers, perLink }: Fleet): Promise<
     await sleep(SETTLE_SECONDS * 1000)
     const windows = await windowsOf(master, redis.pid, bench.options.quick ? 5 : 20)
     await Promise.all(children.splice(0).map((child) => end(child)))
-    const costs = workers === 1000 ? await scriptCosts(bench, redis.url) : null
+    const costs = workers === WORKERS ? await scriptCosts(bench, redis.url) : null
     return rowsOf(workers, windows, costs)
   } finally {
     await Promise.all(children.map((child) => end(child)))
@@ -109,7 +93,7 @@ function rowsOf(workers: number, windows: Second[], costs: ScriptCosts | null): 
     windows.map((window) => (100 * of(window)) / window.master.wallSeconds)
   const shown = windows.flatMap(({ master }) => master.shownAfterMs)
   const { totals } = windows.at(-1)!.master
-  const note = `${windows.reduce((all, { master }) => all + master.points, 0)} seconds shown in ${windows.length} s; ${totals.planned - totals.started - totals.dropped} arrivals missing in the counts${workers > MAX_WHOLE ? '; simplified workers that only send heartbeats and samples' : ''}`
+  const note = `${windows.reduce((all, { master }) => all + master.points, 0)} seconds shown in ${windows.length} s; ${totals.planned - totals.started - totals.dropped} arrivals missing in the counts`
   return [
     plainRow(
       `${what}: master`,
