@@ -104,7 +104,7 @@ const OF_SCALE = [
   '',
   'Real worker processes join a new cluster at the same time. `stampede run` sends them a data file of 20 MB, and each sends',
   '5 requests per second for 15 s, each with a row of its own. Then they end by themselves. The master sends no load and',
-  'gets no file. Redis has neither TLS nor a file. All share one machine, where every worker verifies and indexes the file,',
+  'gets no file. The cluster has a secret, and its Redis neither TLS nor a file. All share one machine, where every worker verifies and indexes the file,',
   'so the phases before the run grow more than on separate machines. Their CPU time includes the heartbeats of that time.',
 ]
 

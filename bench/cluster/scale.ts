@@ -16,6 +16,9 @@ const [SKIPPED_MS, MEASURED_MS] = [3000, 10_000]
 const PATIENCE = { withinMs: 300_000, everyMs: 20 }
 const WORKER = ['--exit-after-run', '--exit-when-idle', '5m']
 
+/** The task has a token, which only a cluster with a secret accepts. */
+const SECRET = { STAMPEDE_SECRET: 'the secret of this benchmark' }
+
 const PROCESSES = { redis: 'Redis', master: 'the master' } as const
 const PHASES = {
   join: 'while the workers join',
@@ -64,17 +67,17 @@ const keysOf = <T extends object>(table: T): (keyof T)[] => Object.keys(table) a
 async function measure(count: number): Promise<Figures> {
   const [cluster, shop] = [await ClusterProcesses.start(), await startReceivingShop()]
   try {
-    const env = { STAMPEDE_REDIS_URL: cluster.redis.url, STAMPEDE_NAMESPACE: cluster.namespace }
+    const env = { ...SECRET, STAMPEDE_REDIS_URL: cluster.redis.url, STAMPEDE_NAMESPACE: cluster.namespace }
     const options = { cwd: cluster.newDataDir(), dataDir: cluster.newDataDir(), env }
     const planned = writeTask(options.cwd, shop.url, count)
     // The master sends no load, so its CPU time is only that of leading.
-    const master = await cluster.worker('master', { args: ['--may-lead', '--strategy', 'even'] })
+    const master = await cluster.worker('master', { args: ['--may-lead', '--strategy', 'even'], env: SECRET })
     await cluster.untilMaster('master')
     await runCli(['drain', 'master'], options)
     const lap = laps({ redis: cluster.redis.pid, master: master.pid })
 
     const workers = await Promise.all(
-      Array.from({ length: count }, (_, n) => cluster.worker(`w${n}`, { args: WORKER })),
+      Array.from({ length: count }, (_, n) => cluster.worker(`w${n}`, { args: WORKER, env: SECRET })),
     )
     const joined = lap()
     const flags = ['--workers', String(count), '--no-local-load', '--allow-saturated', '--json']
